@@ -35,9 +35,10 @@
     <zookeeper.version>3.9.4</zookeeper.version>
     <netty.version>4.1.138.Final</netty.version>
     <pcollections.version>5.0.0</pcollections.version>
+    <re2j.version>1.8</re2j.version>
     <picocli.version>4.7.7</picocli.version>
     <jspecify.version>1.0.1</jspecify.version>
-    <junit.version>6.1.3</junit.version>
+    <junit.version>5.14.5</junit.version>
     <assertj.version>3.27.7</assertj.version>
     <awaitility.version>4.3.0</awaitility.version>
     <archunit.version>1.5.0</archunit.version>
@@ -241,6 +242,11 @@
       <version>${pcollections.version}</version>
     </dependency>
     <dependency>
+      <groupId>com.google.re2j</groupId>
+      <artifactId>re2j</artifactId>
+      <version>${re2j.version}</version>
+    </dependency>
+    <dependency>
       <groupId>info.picocli</groupId>
       <artifactId>picocli</artifactId>
       <version>${picocli.version}</version>
@@ -262,12 +268,6 @@
     <dependency>
       <groupId>com.typesafe.akka</groupId>
       <artifactId>akka-actor-testkit-typed_${scala.binary.version}</artifactId>
-      <version>${akka.version}</version>
-      <scope>test</scope>
-    </dependency>
-    <dependency>
-      <groupId>com.typesafe.akka</groupId>
-      <artifactId>akka-persistence-testkit_${scala.binary.version}</artifactId>
       <version>${akka.version}</version>
       <scope>test</scope>
     </dependency>

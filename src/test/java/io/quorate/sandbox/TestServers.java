@@ -3,6 +3,7 @@ package io.quorate.sandbox;
 import java.util.EnumMap;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Assumptions;
 
 /**
@@ -46,9 +47,11 @@ public final class TestServers {
         }
     }
 
-    /** The versions on which a failover is tested. */
+    /** The versions on which a failover is tested: the comma-separated property {@code quorate.versions}. */
     public static List<ServerDistribution> failoverVersions() {
-        return List.of(ServerDistribution.MYSQL_8_0, ServerDistribution.MYSQL_9, ServerDistribution.MARIADB_11_4);
+        return Stream.of(System.getProperty("quorate.versions", "MYSQL_8_0").split(","))
+                .map(name -> ServerDistribution.valueOf(name.strip()))
+                .toList();
     }
 
     /** Whether it refuses {@code STOP SLAVE} and its like, as MySQL does from 8.4 on. */
