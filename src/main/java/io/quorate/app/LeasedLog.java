@@ -34,6 +34,11 @@ final class LeasedLog implements ReplicatedLog {
     }
 
     @Override
+    public boolean supports(int format) {
+        return log.supports(format);
+    }
+
+    @Override
     public ClusterState state() {
         return log.state();
     }

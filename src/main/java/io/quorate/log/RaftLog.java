@@ -17,10 +17,11 @@ import io.quorate.raft.core.membership.NodeId;
 import io.quorate.raft.core.membership.Suffrage;
 import io.quorate.statemachine.Change;
 import io.quorate.statemachine.ClusterState;
+import io.quorate.statemachine.Formats;
 import io.quorate.statemachine.Outcome;
 import io.quorate.statemachine.StateCodec;
-import io.quorate.statemachine.Vocabulary;
 import java.time.Duration;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
@@ -33,15 +34,15 @@ import java.util.function.Consumer;
 public final class RaftLog implements ReplicatedLog, Group {
 
     private final RaftNode<ClusterState> node;
-    private final Vocabulary vocabulary;
 
     public RaftLog(RaftNodeSettings settings) {
-        this(new RaftNode<>(settings, new ClusterMachine()), Vocabulary.OWN);
+        this(new RaftNode<>(
+                settings.advertising(Map.of(Capabilities.FORMAT, Integer.toString(Formats.CURRENT))),
+                new ClusterMachine()));
     }
 
-    RaftLog(RaftNode<ClusterState> node, Vocabulary vocabulary) {
+    RaftLog(RaftNode<ClusterState> node) {
         this.node = node;
-        this.vocabulary = vocabulary;
     }
 
     /** To be spawned once by the guardian, under the name {@link RaftNode#NAME}: other nodes send to that path. */
@@ -75,23 +76,24 @@ public final class RaftLog implements ReplicatedLog, Group {
     }
 
     private CompletionStage<Outcome> propose(Change change, Optional<RequestId> request) {
-        Optional<String> objection = vocabulary.objection(change, this::versions);
-        if (objection.isPresent()) {
-            return CompletableFuture.failedFuture(new LogUnavailable(objection.get()));
+        if (!supports(change.format())) {
+            return CompletableFuture.failedFuture(new LogUnavailable("this change needs log format " + change.format()
+                    + "; upgrade or remove these nodes first: " + capabilities().lacking(change.format())));
         }
         Bytes command = Bytes.owning(StateCodec.encode(change));
         return translated(node.propose(command, request).thenApply(ClusterMachine::decode));
     }
 
-    /** Of the members that have told theirs. */
-    private Map<String, String> versions() {
-        Map<String, String> versions = new TreeMap<>();
-        node.raft()
+    @Override
+    public boolean supports(int format) {
+        return format <= capabilities().format();
+    }
+
+    private Capabilities capabilities() {
+        return new Capabilities(node.raft()
                 .flatMap(RaftState::configuration)
-                .ifPresent(members -> members.members()
-                        .forEach(member -> Optional.ofNullable(member.labels().get(RaftNodeSettings.VERSION))
-                                .ifPresent(version -> versions.put(member.id().text(), version))));
-        return versions;
+                .map(c -> c.members())
+                .orElse(List.of()));
     }
 
     @Override

@@ -2,6 +2,7 @@ package io.quorate.log;
 
 import io.quorate.statemachine.Change;
 import io.quorate.statemachine.ClusterState;
+import io.quorate.statemachine.Formats;
 import io.quorate.statemachine.Outcome;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Consumer;
@@ -25,6 +26,14 @@ public interface ReplicatedLog {
      * @param requestId chosen by the client, 1 to 128 characters
      */
     CompletionStage<Outcome> propose(Change change, String requestId);
+
+    /**
+     * Whether changes of this format may be proposed. During a rolling upgrade they may not, and proposing one fails with
+     * {@link LogUnavailable}.
+     */
+    default boolean supports(int format) {
+        return format <= Formats.CURRENT;
+    }
 
     /** The latest state applied on this node. */
     ClusterState state();

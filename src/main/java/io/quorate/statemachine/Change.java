@@ -17,4 +17,9 @@ public sealed interface Change
 
     /** The state after it; total and deterministic. */
     Transition applyTo(ClusterState state);
+
+    /** The oldest of the {@link Formats} whose nodes apply this change correctly. */
+    default int format() {
+        return Formats.V1;
+    }
 }

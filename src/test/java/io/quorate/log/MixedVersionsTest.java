@@ -1,7 +1,6 @@
 package io.quorate.log;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import akka.actor.typed.ActorSystem;
 import akka.actor.typed.javadsl.Behaviors;
@@ -12,9 +11,9 @@ import io.quorate.raft.actor.RaftNode;
 import io.quorate.raft.actor.RaftNodeSettings;
 import io.quorate.sandbox.FreePort;
 import io.quorate.statemachine.Change;
+import io.quorate.statemachine.Formats;
 import io.quorate.statemachine.Outcome;
 import io.quorate.statemachine.RecoveryChange;
-import io.quorate.statemachine.Vocabulary;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
@@ -31,7 +30,6 @@ import org.junit.jupiter.api.io.TempDir;
 class MixedVersionsTest {
 
     private static final Change OLD = new RecoveryChange.SetRecoveriesDisabled(true);
-    private static final Change NEW = new RecoveryChange.SettleHooks("u1");
 
     @TempDir
     private Path folder;
@@ -44,9 +42,7 @@ class MixedVersionsTest {
         int port = FreePort.take();
         RaftNodeSettings settings = RaftNodeSettings.at("127.0.0.1", port, List.of("127.0.0.1:" + port))
                 .withVersion("0.1.0");
-        log = new RaftLog(
-                new RaftNode<>(settings, new ClusterMachine()),
-                new Vocabulary(Map.of("settle-recovery-hooks", "0.2.0")));
+        log = new RaftLog(settings);
         String file = folder.resolve("log.db").toString();
         Config config = ConfigFactory.parseMap(Map.of(
                         "quorate.journal.store.sqlite.file", file, "quorate.snapshot-store.store.sqlite.file", file))
@@ -82,11 +78,16 @@ class MixedVersionsTest {
     }
 
     @Test
-    void whatAMemberDoesNotKnowIsNotProposed() {
+    void aMemberThatAdvertisesNoFormatHoldsTheClusterAtFormat1() {
+        assertThat(log.supports(Formats.V2)).isTrue();
+
+        await(log.add("old", "127.0.0.1:" + FreePort.take(), Map.of()));
+
+        assertThat(log.supports(Formats.V2)).isFalse();
         assertThat(await(log.propose(OLD))).matches(Outcome::isDone);
-        assertThatThrownBy(() -> await(log.propose(NEW)))
-                .hasCauseInstanceOf(LogUnavailable.class)
-                .hasMessageEndingWith(
-                        "runs version 0.1.0, which does not know 'settle-recovery-hooks' (since 0.2.0): upgrade it first");
+
+        await(log.remove("old"));
+
+        assertThat(log.supports(Formats.V2)).isTrue();
     }
 }

@@ -46,7 +46,7 @@ class StateCodecTest {
             List.of(V6),
             "");
 
-    /** One of each kind of change. */
+    /** One of each kind of change in format 1; the golden files hold their encodings. */
     static List<Change> examples() {
         return List.of(
                 new FleetChange.Discover(new TreeSet<>(List.of(DB1, V6))),
@@ -146,14 +146,17 @@ class StateCodecTest {
     }
 
     @Test
-    void everyKindOfChangeHasAnExampleAndAName() {
+    void everyKindOfChangeHasANameAndEitherAnExampleOrANewerFormat() {
         Set<Class<?>> kinds = new HashSet<>();
         for (Class<?> group : Change.class.getPermittedSubclasses()) {
             kinds.addAll(List.of(group.getPermittedSubclasses()));
         }
         Set<Class<?>> shown = new HashSet<>();
         examples().forEach(change -> shown.add(change.getClass()));
-        assertThat(shown).isEqualTo(kinds);
+        assertThat(kinds)
+                .filteredOn(kind -> !shown.contains(kind))
+                .allSatisfy(kind ->
+                        assertThat(kind.getMethod("format").getDeclaringClass()).isNotEqualTo(Change.class));
         assertThat(new HashSet<>(StateCodec.NAMES.values())).isEqualTo(kinds);
     }
 

@@ -5,6 +5,7 @@ import io.quorate.raft.core.membership.NodeId;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
@@ -33,6 +34,7 @@ import java.util.function.Consumer;
  * @param version of this program, a label; empty when not known
  * @param hostname what the machine calls itself, a label; empty when not known
  * @param formCluster whether to form an Akka cluster, for information, once the group has a leader
+ * @param capabilities further labels, in which the state machine advertises what it supports
  */
 public record RaftNodeSettings(
         NodeId node,
@@ -54,7 +56,8 @@ public record RaftNodeSettings(
         Optional<Tls> tls,
         Optional<String> version,
         Optional<String> hostname,
-        boolean formCluster) {
+        boolean formCluster,
+        Map<String, String> capabilities) {
 
     /**
      * Mutual TLS 1.3 between nodes. The files are read again when they change.
@@ -78,6 +81,52 @@ public record RaftNodeSettings(
         if (nodes.stream().map(Peer::id).distinct().count() != nodes.size()) {
             throw new IllegalArgumentException("the list of nodes names one twice: " + nodes);
         }
+    }
+
+    /** Settings that advertise no capabilities. */
+    public RaftNodeSettings(
+            NodeId node,
+            String bindHost,
+            int bindPort,
+            String advertisedHost,
+            int advertisedPort,
+            Optional<String> dataCenter,
+            Optional<String> httpUri,
+            List<Peer> nodes,
+            boolean waitToJoin,
+            RaftSettings raft,
+            Duration proposalTimeout,
+            String group,
+            String journalPlugin,
+            String snapshotPlugin,
+            Optional<Path> dataFolder,
+            long snapshotBytesPerSecond,
+            Optional<Tls> tls,
+            Optional<String> version,
+            Optional<String> hostname,
+            boolean formCluster) {
+        this(
+                node,
+                bindHost,
+                bindPort,
+                advertisedHost,
+                advertisedPort,
+                dataCenter,
+                httpUri,
+                nodes,
+                waitToJoin,
+                raft,
+                proposalTimeout,
+                group,
+                journalPlugin,
+                snapshotPlugin,
+                dataFolder,
+                snapshotBytesPerSecond,
+                tls,
+                version,
+                hostname,
+                formCluster,
+                Map.of());
     }
 
     /** A node on the given address with the usual times; the id is the address. */
@@ -117,7 +166,7 @@ public record RaftNodeSettings(
 
     /** What this node says about itself. */
     public SortedMap<String, String> labels() {
-        SortedMap<String, String> labels = new TreeMap<>();
+        SortedMap<String, String> labels = new TreeMap<>(capabilities);
         labels.put(ADDRESS, address());
         httpUri.ifPresent(uri -> labels.put(HTTP_URI, uri));
         dataCenter.ifPresent(center -> labels.put(DATA_CENTER, center));
@@ -155,6 +204,10 @@ public record RaftNodeSettings(
         return changed(draft -> draft.hostname = Optional.of(text));
     }
 
+    public RaftNodeSettings advertising(Map<String, String> labels) {
+        return changed(draft -> draft.capabilities = Map.copyOf(labels));
+    }
+
     public RaftNodeSettings formingCluster() {
         return changed(draft -> draft.formCluster = true);
     }
@@ -176,6 +229,7 @@ public record RaftNodeSettings(
         private Optional<String> version;
         private Optional<String> hostname;
         private boolean formCluster;
+        private Map<String, String> capabilities;
 
         Draft(RaftNodeSettings from) {
             this.from = from;
@@ -187,6 +241,7 @@ public record RaftNodeSettings(
             this.version = from.version;
             this.hostname = from.hostname;
             this.formCluster = from.formCluster;
+            this.capabilities = from.capabilities;
         }
 
         RaftNodeSettings settled() {
@@ -210,7 +265,8 @@ public record RaftNodeSettings(
                     tls,
                     version,
                     hostname,
-                    formCluster);
+                    formCluster,
+                    capabilities);
         }
     }
 }

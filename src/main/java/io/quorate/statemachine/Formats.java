@@ -1,0 +1,21 @@
+package io.quorate.statemachine;
+
+/**
+ * Versions of the format of log entries and snapshots. Each node advertises the newest format that it supports, and a
+ * format is used only when every member of the Raft cluster supports it.
+ *
+ * <p>A new kind of change needs a new format, declared by {@link Change#format()}. So does a new field or enum constant
+ * in an existing change, and any change to the result of applying one.
+ */
+public final class Formats {
+
+    /** The format of the first release, whose nodes do not advertise one. */
+    public static final int V1 = 1;
+
+    public static final int V2 = 2;
+
+    /** The newest format that this build reads and writes. */
+    public static final int CURRENT = V2;
+
+    private Formats() {}
+}
