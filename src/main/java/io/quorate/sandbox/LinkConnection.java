@@ -2,8 +2,8 @@ package io.quorate.sandbox;
 
 import java.io.IOException;
 import java.io.InputStream;
-import java.io.OutputStream;
 import java.net.Socket;
+import java.time.Duration;
 import java.util.Arrays;
 import java.util.Optional;
 import java.util.concurrent.locks.LockSupport;
@@ -41,16 +41,20 @@ final class LinkConnection {
         return isClosed;
     }
 
-    private void carry(Socket from, Socket to, boolean fromClient) {
-        Thread thread = new Thread(() -> carryAll(from, to, fromClient), "link-" + link.port() + "-carrier");
+    private void carry(Socket from, Socket to, boolean fromClient) throws IOException {
+        DelayedOutput out = new DelayedOutput(to.getOutputStream(), this::close);
+        Thread thread = new Thread(() -> carryAll(from, out, fromClient), "link-" + link.port() + "-carrier");
         thread.setDaemon(true);
         thread.start();
     }
 
-    private void carryAll(Socket from, Socket to, boolean fromClient) {
+    private void carryAll(Socket from, DelayedOutput out, boolean fromClient) {
         try {
             InputStream in = from.getInputStream();
-            OutputStream out = to.getOutputStream();
+            // The TCP handshake delays the greeting of the server.
+            Duration handshake = fromClient
+                    ? Duration.ZERO
+                    : link.roundTrip().multipliedBy(3).dividedBy(2);
             byte[] portion = new byte[PORTION];
             boolean isFirst = fromClient;
             for (int count = in.read(portion); count > 0; count = in.read(portion)) {
@@ -62,7 +66,8 @@ final class LinkConnection {
                     return;
                 }
                 LockSupport.parkNanos(link.delay().toNanos());
-                out.write(portion, 0, count);
+                out.write(portion, count, link.roundTrip().dividedBy(2).plus(handshake));
+                handshake = Duration.ZERO;
             }
         } catch (IOException e) {
             // One side is gone; the other is told so below.
@@ -70,7 +75,7 @@ final class LinkConnection {
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
         } finally {
-            close();
+            out.finish();
         }
     }
 

@@ -30,6 +30,7 @@ public final class StallableLink implements AutoCloseable {
     private Predicate<Optional<String>> isHeld = user -> false;
     private Optional<String> turnedAway = Optional.empty();
     private Duration delay = Duration.ZERO;
+    private volatile Duration roundTrip = Duration.ZERO;
 
     private StallableLink(int port, int targetPort) {
         this.port = port;
@@ -92,19 +93,32 @@ public final class StallableLink implements AutoCloseable {
         delay = perPortion;
     }
 
+    /**
+     * Adds network latency: data arrives half of the round-trip time later in each direction. Unlike {@link #slowBy}, this
+     * does not limit throughput. A new connection also pays for the TCP handshake. Zero ends it.
+     */
+    public void setRoundTrip(Duration time) {
+        roundTrip = time;
+    }
+
+    Duration roundTrip() {
+        return roundTrip;
+    }
+
     /** Closes all connections and refuses new ones. */
     public void cut() {
         closeListener();
         connections.forEach(LinkConnection::close);
     }
 
-    /** Listens again after {@link #cut}, and ends any stall. */
+    /** Listens again after {@link #cut}, and ends any stall and latency. */
     public synchronized void mend() {
         if (listener.isClosed()) {
             listener = listen();
         }
         resume();
         slowBy(Duration.ZERO);
+        setRoundTrip(Duration.ZERO);
     }
 
     /** How many connections are open. */
@@ -158,8 +172,12 @@ public final class StallableLink implements AutoCloseable {
     private void connect(ServerSocket acceptedBy, Socket client) throws IOException {
         Socket server = new Socket();
         try {
+            // The server sees the client's own address, so its host cache treats the client as it would without the
+            // link.
+            server.bind(new InetSocketAddress(client.getInetAddress(), 0));
             server.connect(new InetSocketAddress(InetAddress.getLoopbackAddress(), targetPort));
         } catch (IOException e) {
+            server.close();
             client.close();
             throw e;
         }

@@ -140,6 +140,31 @@ class StallableLinkTest {
         }
     }
 
+    @Test
+    void latencyDelaysBothDirectionsAndDeliversDataSentBeforeClose() throws IOException {
+        try (Socket client = connect()) {
+            long before = System.nanoTime();
+            try (Socket server = target.accept()) {
+                link.setRoundTrip(Duration.ofMillis(200));
+                send(client, "question");
+                assertThat(receive(server, 8)).isEqualTo("question");
+                send(server, "ans");
+                send(server, "wer");
+            }
+            assertThat(receive(client, 7)).isEqualTo("answer");
+            assertThat(Duration.ofNanos(System.nanoTime() - before)).isGreaterThanOrEqualTo(Duration.ofMillis(200));
+        }
+    }
+
+    @Test
+    void theServerSeesTheAddressOfTheClient() throws IOException {
+        InetAddress from = InetAddress.getByName("127.0.0.2");
+        try (Socket client = new Socket(InetAddress.getLoopbackAddress(), link.port(), from, 0);
+                Socket server = target.accept()) {
+            assertThat(server.getInetAddress()).isEqualTo(client.getLocalAddress());
+        }
+    }
+
     private Socket connect() throws IOException {
         Socket socket = new Socket(InetAddress.getLoopbackAddress(), link.port());
         socket.setSoTimeout(LONG_MILLIS);
