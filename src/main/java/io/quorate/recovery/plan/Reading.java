@@ -1,5 +1,6 @@
 package io.quorate.recovery.plan;
 
+import io.quorate.model.Blockage;
 import io.quorate.model.Instance;
 import io.quorate.model.InstanceKey;
 import io.quorate.model.ReplicationChannel;
@@ -11,11 +12,22 @@ import java.util.Optional;
  * How far one replica has got, read after it was cut off its source.
  *
  * @param executed empty when the server keeps no GTIDs or did not tell
+ * @param blockage empty when nothing is known to block the replica
  */
-public record Reading(InstanceKey key, List<ReplicationChannel> channels, Optional<GtidSet> executed) {
+public record Reading(
+        InstanceKey key, List<ReplicationChannel> channels, Optional<GtidSet> executed, Optional<Blockage> blockage) {
 
     public Reading {
         channels = List.copyOf(channels);
+    }
+
+    /** Of a replica that is not blocked. */
+    public Reading(InstanceKey key, List<ReplicationChannel> channels, Optional<GtidSet> executed) {
+        this(key, channels, executed, Optional.empty());
+    }
+
+    public Reading blockedBy(Blockage cause) {
+        return new Reading(key, channels, executed, Optional.of(cause));
     }
 
     /** What was read of this link; the link itself where nothing was. */
@@ -28,6 +40,10 @@ public record Reading(InstanceKey key, List<ReplicationChannel> channels, Option
 
     /** What a probe saw, for a plan that is only to be looked at. */
     public static Reading of(Instance instance) {
-        return new Reading(instance.key(), instance.channels(), instance.gtid().executed());
+        return new Reading(
+                instance.key(),
+                instance.channels(),
+                instance.gtid().executed(),
+                instance.hindrances().blockage());
     }
 }
