@@ -1,8 +1,8 @@
 package io.quorate.analysis;
 
+import io.quorate.model.UserPattern;
 import java.time.Duration;
 import java.util.List;
-import java.util.regex.Pattern;
 
 /**
  * What operators set for all clusters.
@@ -37,7 +37,7 @@ public record AnalysisSettings(
         boolean replacesUnableToWrite,
         Duration refusalPatience,
         boolean reducesEntries,
-        List<Pattern> ignoredHosts,
+        List<UserPattern> ignoredHosts,
         Confirmation confirmation,
         Duration hungAfter,
         Duration stuckAfter,
@@ -124,8 +124,8 @@ public record AnalysisSettings(
 
     /** Whether the server's host, its port left out, is on the list of those not to act upon. */
     boolean ignores(String host) {
-        for (Pattern pattern : ignoredHosts) {
-            if (pattern.matcher(host).find()) {
+        for (UserPattern pattern : ignoredHosts) {
+            if (pattern.mayBeFoundIn(host)) {
                 return true;
             }
         }

@@ -6,6 +6,7 @@ import io.quorate.config.catalogue.KeyType;
 import io.quorate.hooks.HookForm;
 import io.quorate.hooks.HookPoint;
 import io.quorate.model.Secret;
+import io.quorate.model.UserPattern;
 import java.time.Duration;
 import java.util.Collections;
 import java.util.EnumSet;
@@ -15,7 +16,6 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
-import java.util.regex.Pattern;
 
 /**
  * All values of a configuration, defaults included, after normalization and checks. Immutable.
@@ -135,33 +135,33 @@ public final class Configuration {
         return (Map<String, String>) value(name, EnumSet.of(KeyType.MAPPING));
     }
 
-    /** Empty when no pattern is given. To be searched for with {@code find}. */
-    public Optional<Pattern> pattern(String name) {
+    /** Empty when no pattern is given. */
+    public Optional<UserPattern> pattern(String name) {
         value(name, EnumSet.of(KeyType.PATTERN));
-        return optionalText(name).map(RegexSyntax::compile);
+        return optionalText(name).map(UserPattern::compileGo);
     }
 
-    /** A text that is a pattern in some cases only, as one. To be searched for with {@code find}. */
-    public static Pattern asPattern(String text) {
-        return RegexSyntax.compile(text);
+    /** A text that is a pattern in some cases only, as one. */
+    public static UserPattern asPattern(String text) {
+        return UserPattern.compileGo(text);
     }
 
     /**
-     * To be searched for with {@code find}; host patterns in {@code host:port} (a bare IP address in the file became an
+     * Host patterns are searched for in {@code host:port} (a bare IP address in the file became an
      * expression for exactly that host).
      */
-    public List<Pattern> patterns(String name) {
+    public List<UserPattern> patterns(String name) {
         value(name, EnumSet.of(KeyType.PATTERNS, KeyType.HOST_PATTERNS));
         boolean onHosts = Catalogue.get(name).type() == KeyType.HOST_PATTERNS;
         return texts(name).stream()
-                .map(text -> onHosts ? HostPattern.compile(text) : RegexSyntax.compile(text))
+                .map(text -> onHosts ? HostPattern.compile(text) : UserPattern.compileGo(text))
                 .toList();
     }
 
     /** The pairs of a mapping whose left sides are regular expressions, in the order of the file. */
-    public Map<Pattern, String> patternMapping(String name) {
-        Map<Pattern, String> compiled = new LinkedHashMap<>();
-        mapping(name).forEach((expression, text) -> compiled.put(RegexSyntax.compile(expression), text));
+    public Map<UserPattern, String> patternMapping(String name) {
+        Map<UserPattern, String> compiled = new LinkedHashMap<>();
+        mapping(name).forEach((expression, text) -> compiled.put(UserPattern.compileGo(expression), text));
         return Collections.unmodifiableMap(compiled);
     }
 

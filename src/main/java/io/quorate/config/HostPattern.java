@@ -1,5 +1,6 @@
 package io.quorate.config;
 
+import io.quorate.model.UserPattern;
 import java.net.InetAddress;
 import java.net.UnknownHostException;
 import java.util.regex.Pattern;
@@ -15,9 +16,11 @@ final class HostPattern {
 
     private HostPattern() {}
 
-    /** To be searched for ({@code find}) in {@code host:port}. */
-    static Pattern compile(String entry) {
-        return isAddress(entry) ? Pattern.compile("^" + Pattern.quote(entry) + ":\\d+$") : RegexSyntax.compile(entry);
+    /** To be searched for in {@code host:port}. */
+    static UserPattern compile(String entry) {
+        return isAddress(entry)
+                ? UserPattern.compile("^" + Pattern.quote(entry) + ":\\d+$")
+                : UserPattern.compileGo(entry);
     }
 
     /** Whether the text is an IP address, without brackets or port. */

@@ -1,5 +1,6 @@
 package io.quorate.config;
 
+import io.quorate.model.UserPattern;
 import java.util.List;
 import java.util.regex.PatternSyntaxException;
 
@@ -11,7 +12,7 @@ final class PatternChecks {
     static void check(Configuration c, Checks checks) {
         for (String key : List.of("DataCenterPattern", "RegionPattern", "PhysicalEnvironmentPattern")) {
             c.pattern(key)
-                    .filter(pattern -> pattern.matcher("").groupCount() == 0)
+                    .filter(pattern -> !pattern.hasGroup())
                     .ifPresent(pattern -> checks.refuse(
                             key,
                             key + " has no group; put the part of the host name that counts in parentheses, as in"
@@ -19,7 +20,7 @@ final class PatternChecks {
         }
         if (!c.flag("PseudoGTIDPatternIsFixedSubstring")) {
             try {
-                RegexSyntax.compile(c.text("PseudoGTIDPattern"));
+                UserPattern.compileGo(c.text("PseudoGTIDPattern"));
             } catch (PatternSyntaxException e) {
                 checks.refuse(
                         "PseudoGTIDPattern",

@@ -5,6 +5,7 @@ import io.quorate.config.catalogue.Key;
 import io.quorate.config.catalogue.KeyType;
 import io.quorate.hooks.HookForm;
 import io.quorate.model.Secret;
+import io.quorate.model.UserPattern;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.LinkedHashMap;
@@ -231,7 +232,7 @@ final class ValueReader {
 
         private boolean isPattern(String text, String written) {
             try {
-                RegexSyntax.compile(text);
+                UserPattern.compileGo(text);
                 return true;
             } catch (PatternSyntaxException e) {
                 refuse("\"" + shortened(written) + "\" is not a regular expression: " + e.getDescription()

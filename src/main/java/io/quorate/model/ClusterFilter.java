@@ -2,7 +2,6 @@ package io.quorate.model;
 
 import java.util.List;
 import java.util.Optional;
-import java.util.regex.Pattern;
 import java.util.regex.PatternSyntaxException;
 
 /**
@@ -73,8 +72,8 @@ public final class ClusterFilter {
 
     private static Rule found(String regex) {
         try {
-            Pattern pattern = Pattern.compile(regex);
-            return (name, alias) -> pattern.matcher(name).find();
+            UserPattern pattern = UserPattern.compile(regex);
+            return (name, alias) -> pattern.isFoundIn(name);
         } catch (PatternSyntaxException e) {
             return (name, alias) -> false;
         }

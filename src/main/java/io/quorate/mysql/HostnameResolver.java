@@ -101,8 +101,6 @@ public final class HostnameResolver {
     }
 
     private boolean isRejected(String resolved) {
-        return settings.reject()
-                .map(pattern -> pattern.matcher(resolved).find())
-                .orElse(false);
+        return settings.reject().map(pattern -> pattern.isFoundIn(resolved)).orElse(false);
     }
 }

@@ -10,6 +10,7 @@ import io.quorate.model.Place;
 import io.quorate.model.PromotionRule;
 import io.quorate.model.ReplicationChannel;
 import io.quorate.model.ReplicationLag;
+import io.quorate.model.UserPattern;
 import io.quorate.model.gtid.GtidSet;
 import io.quorate.model.gtid.MariaDbGtidSet;
 import java.util.List;
@@ -17,8 +18,6 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.SortedSet;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
 
 /** Makes an {@link Instance} of the answers of one probe. Used by one thread at a time. */
 final class InstanceReader {
@@ -185,14 +184,11 @@ final class InstanceReader {
     }
 
     /** The query's answer wins over the pattern on the name. */
-    private static String place(String host, Optional<Pattern> pattern, Optional<String> answer) {
+    private static String place(String host, Optional<UserPattern> pattern, Optional<String> answer) {
         if (answer.isPresent() || pattern.isEmpty()) {
             return answer.orElse("");
         }
-        Matcher matcher = pattern.get().matcher(host);
-        return matcher.find() && matcher.groupCount() > 0
-                ? Optional.ofNullable(matcher.group(1)).orElse("")
-                : "";
+        return pattern.get().firstGroupIn(host).orElse("");
     }
 
     private boolean credentialsAvailable(Reading reading) {

@@ -1,11 +1,11 @@
 package io.quorate.mysql;
 
 import io.quorate.model.Secret;
+import io.quorate.model.UserPattern;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Map;
 import java.util.Optional;
-import java.util.regex.Pattern;
 
 /**
  * How servers are spoken to. One account serves for all of them, unless {@link Accounts} says otherwise.
@@ -107,9 +107,9 @@ public record Settings(String user, Secret password, TimeLimits limits, Tls tls,
             Map<Question, String> queries,
             boolean trustReplicaList,
             boolean skipMaxScaleCheck,
-            Optional<Pattern> dataCenter,
-            Optional<Pattern> region,
-            Optional<Pattern> environment) {
+            Optional<UserPattern> dataCenter,
+            Optional<UserPattern> region,
+            Optional<UserPattern> environment) {
 
         public static final Probing DEFAULT =
                 new Probing(Map.of(), false, true, Optional.empty(), Optional.empty(), Optional.empty());
@@ -136,7 +136,7 @@ public record Settings(String user, Secret password, TimeLimits limits, Tls tls,
     public record Names(
             ResolveMethod resolve,
             OwnName own,
-            Optional<Pattern> reject,
+            Optional<UserPattern> reject,
             Duration expiry,
             Duration dnsLimit,
             int defaultPort) {

@@ -1,5 +1,6 @@
 package io.quorate.policy;
 
+import io.quorate.model.UserPattern;
 import java.time.Duration;
 import java.util.Arrays;
 import java.util.List;
@@ -34,10 +35,10 @@ record Form<T>(String expectation, Function<String, Optional<T>> reader, Functio
             "a whole number of 1 or more", text -> number(text).filter(number -> number > 0), String::valueOf);
 
     /** One expression in place of a list: whatever it finds. */
-    static final Form<List<Pattern>> PATTERN = new Form<>(
+    static final Form<List<UserPattern>> PATTERN = new Form<>(
             "a regular expression that is searched for in host:port",
             Form::pattern,
-            patterns -> patterns.stream().map(Pattern::pattern).collect(Collectors.joining("|")));
+            patterns -> patterns.stream().map(UserPattern::pattern).collect(Collectors.joining("|")));
 
     /** The name of a set that the configuration defines. */
     static final Form<String> NAME = new Form<>("the name of a set of the configuration", Optional::of, name -> name);
@@ -53,9 +54,9 @@ record Form<T>(String expectation, Function<String, Optional<T>> reader, Functio
         return NUMBER.matcher(text).matches() ? Optional.of(Integer.parseInt(text)) : Optional.empty();
     }
 
-    private static Optional<List<Pattern>> pattern(String text) {
+    private static Optional<List<UserPattern>> pattern(String text) {
         try {
-            return Optional.of(List.of(Pattern.compile(text)));
+            return Optional.of(List.of(UserPattern.compile(text)));
         } catch (PatternSyntaxException e) {
             return Optional.empty();
         }

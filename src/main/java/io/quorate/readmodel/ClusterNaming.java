@@ -4,6 +4,7 @@ import io.quorate.model.Downtime;
 import io.quorate.model.Instance;
 import io.quorate.model.Member;
 import io.quorate.model.Topology;
+import io.quorate.model.UserPattern;
 import io.quorate.statemachine.ClusterBook;
 import java.time.Instant;
 import java.util.Comparator;
@@ -11,7 +12,6 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
-import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /**
@@ -32,7 +32,7 @@ public record ClusterNaming(SortedMap<String, String> patterns) {
 
     public ClusterNaming {
         patterns = new TreeMap<>(patterns);
-        patterns.keySet().forEach(Pattern::compile);
+        patterns.keySet().forEach(UserPattern::compile);
     }
 
     /**
@@ -107,7 +107,7 @@ public record ClusterNaming(SortedMap<String, String> patterns) {
     /** The alias of a cluster that owns none. */
     String byPattern(String clusterName) {
         for (Map.Entry<String, String> entry : patterns.entrySet()) {
-            if (Pattern.compile(entry.getKey()).matcher(clusterName).find()) {
+            if (UserPattern.compile(entry.getKey()).isFoundIn(clusterName)) {
                 return entry.getValue();
             }
         }

@@ -1,8 +1,8 @@
 package io.quorate.supervision;
 
 import io.quorate.model.InstanceKey;
+import io.quorate.model.UserPattern;
 import java.util.List;
-import java.util.regex.Pattern;
 
 /**
  * What is discovered.
@@ -14,10 +14,10 @@ import java.util.regex.Pattern;
  *     DiscoveryIgnoreReplicationUsernameFilters})
  */
 public record DiscoverySettings(
-        List<Pattern> ignored,
-        List<Pattern> ignoredSources,
-        List<Pattern> ignoredReplicas,
-        List<Pattern> ignoredAccounts) {
+        List<UserPattern> ignored,
+        List<UserPattern> ignoredSources,
+        List<UserPattern> ignoredReplicas,
+        List<UserPattern> ignoredAccounts) {
 
     public DiscoverySettings {
         ignored = List.copyOf(ignored);
@@ -41,12 +41,11 @@ public record DiscoverySettings(
 
     /** Whether a replica with this account is not watched; an account that is not known refuses nobody. */
     boolean refusesAccount(String user) {
-        return !user.isEmpty()
-                && ignoredAccounts.stream().anyMatch(p -> p.matcher(user).find());
+        return !user.isEmpty() && ignoredAccounts.stream().anyMatch(p -> p.isFoundIn(user));
     }
 
-    private static boolean matches(List<Pattern> patterns, InstanceKey key) {
+    private static boolean matches(List<UserPattern> patterns, InstanceKey key) {
         String text = key.toString();
-        return patterns.stream().anyMatch(p -> p.matcher(text).find());
+        return patterns.stream().anyMatch(p -> p.isFoundIn(text));
     }
 }

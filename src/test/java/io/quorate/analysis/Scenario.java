@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.quorate.model.InstanceKey;
 import io.quorate.model.Topologies;
 import io.quorate.model.Topology;
+import io.quorate.model.UserPattern;
 import io.quorate.model.WriteTrial;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -15,7 +16,6 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
-import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /**
@@ -161,7 +161,7 @@ public record Scenario(
                 settings.contains("replace-unable-to-write"),
                 setting("replace-refusing=").map(Topologies::span).orElse(d.refusalPatience()),
                 !settings.contains("keep-all-entries"),
-                setting("ignore=").map(s -> List.of(Pattern.compile(s))).orElse(List.of()),
+                setting("ignore=").map(s -> List.of(UserPattern.compile(s))).orElse(List.of()),
                 confirmation(),
                 d.hungAfter(),
                 d.stuckAfter(),

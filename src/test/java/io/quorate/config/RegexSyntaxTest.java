@@ -2,6 +2,7 @@ package io.quorate.config;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.quorate.model.UserPattern;
 import java.util.regex.PatternSyntaxException;
 import org.assertj.core.api.Assertions;
 import org.junit.jupiter.api.Test;
@@ -9,7 +10,7 @@ import org.junit.jupiter.api.Test;
 class RegexSyntaxTest {
 
     private static boolean finds(String expression, String text) {
-        return RegexSyntax.compile(expression).matcher(text).find();
+        return UserPattern.compileGo(expression).isFoundIn(text);
     }
 
     @Test
@@ -24,7 +25,7 @@ class RegexSyntaxTest {
         assertThat(finds("^[^[:digit:]_]$", "a")).isTrue();
         assertThat(finds("^[[:^digit:]]$", "1")).isFalse();
         Assertions.assertThatExceptionOfType(PatternSyntaxException.class)
-                .isThrownBy(() -> RegexSyntax.compile("[[:nope:]]"));
+                .isThrownBy(() -> UserPattern.compileGo("[[:nope:]]"));
     }
 
     @Test
@@ -37,34 +38,20 @@ class RegexSyntaxTest {
     }
 
     @Test
-    void everythingElseIsLeftAlone() {
-        for (String expression :
-                new String[] {"a(b|c)*\\.d", "\\Q[[:x\\E", "^(?i)x{1,2}$", "(?:a)(?!b)", "[a-z]\\[["}) {
-            assertThat(RegexSyntax.toJava(expression.replace("\\[[", ""))).isEqualTo(expression.replace("\\[[", ""));
-        }
-    }
-
-    @Test
     void anAddressMatchesThatHostOnly() {
-        assertThat(HostPattern.compile("10.0.0.1").matcher("10.0.0.1:3306").find())
-                .isTrue();
-        assertThat(HostPattern.compile("10.0.0.1").matcher("10.0.0.11:3306").find())
-                .isFalse();
-        assertThat(HostPattern.compile("10.0.0.1").matcher("110.0.0.1:3306").find())
-                .isFalse();
-        assertThat(HostPattern.compile("10.0.0.1").matcher("10a0.0.1:3306").find())
-                .isFalse();
-        assertThat(HostPattern.compile("::1").matcher("::1:3306").find()).isTrue();
-        assertThat(HostPattern.compile("::1").matcher("fe80::1:3306").find()).isFalse();
+        assertThat(HostPattern.compile("10.0.0.1").isFoundIn("10.0.0.1:3306")).isTrue();
+        assertThat(HostPattern.compile("10.0.0.1").isFoundIn("10.0.0.11:3306")).isFalse();
+        assertThat(HostPattern.compile("10.0.0.1").isFoundIn("110.0.0.1:3306")).isFalse();
+        assertThat(HostPattern.compile("10.0.0.1").isFoundIn("10a0.0.1:3306")).isFalse();
+        assertThat(HostPattern.compile("::1").isFoundIn("::1:3306")).isTrue();
+        assertThat(HostPattern.compile("::1").isFoundIn("fe80::1:3306")).isFalse();
     }
 
     @Test
     void anythingElseMatchesAnywhere() {
-        assertThat(HostPattern.compile("db.:3306").matcher("my-db1:3306.x").find())
-                .isTrue();
-        assertThat(HostPattern.compile("db:3306").matcher("adb:33066").find()).isTrue();
-        assertThat(HostPattern.compile("300.0.0.1").matcher("1300.0.0.12:1").find())
-                .isTrue();
+        assertThat(HostPattern.compile("db.:3306").isFoundIn("my-db1:3306.x")).isTrue();
+        assertThat(HostPattern.compile("db:3306").isFoundIn("adb:33066")).isTrue();
+        assertThat(HostPattern.compile("300.0.0.1").isFoundIn("1300.0.0.12:1")).isTrue();
     }
 
     @Test

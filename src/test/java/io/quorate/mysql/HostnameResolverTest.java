@@ -2,6 +2,7 @@ package io.quorate.mysql;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.quorate.model.UserPattern;
 import io.quorate.mysql.Settings.Names;
 import io.quorate.mysql.Settings.Names.OwnName;
 import io.quorate.mysql.Settings.Names.ResolveMethod;
@@ -16,7 +17,6 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.regex.Pattern;
 import org.junit.jupiter.api.Test;
 
 class HostnameResolverTest {
@@ -64,7 +64,7 @@ class HostnameResolverTest {
         return resolver(method, Optional.empty());
     }
 
-    private HostnameResolver resolver(ResolveMethod method, Optional<Pattern> reject) {
+    private HostnameResolver resolver(ResolveMethod method, Optional<UserPattern> reject) {
         Names settings =
                 new Names(method, OwnName.HOSTNAME, reject, Duration.ofMinutes(60), Duration.ofSeconds(1), 3306);
         return new HostnameResolver(settings, names, clock);
@@ -131,7 +131,7 @@ class HostnameResolverTest {
     @Test
     void doesNotBelieveRejectedNames() {
         names.canonical.put("db1", "ip-10-0-0-1.internal");
-        HostnameResolver resolver = resolver(ResolveMethod.CNAME, Optional.of(Pattern.compile("^ip-")));
+        HostnameResolver resolver = resolver(ResolveMethod.CNAME, Optional.of(UserPattern.compile("^ip-")));
         assertThat(resolver.resolve("db1")).isEqualTo("db1");
         assertThat(resolver.known()).isEmpty();
     }

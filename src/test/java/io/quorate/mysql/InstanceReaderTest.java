@@ -10,13 +10,13 @@ import io.quorate.model.PromotionRule;
 import io.quorate.model.ReplicationLag;
 import io.quorate.model.SemiSync;
 import io.quorate.model.ServerVersion;
+import io.quorate.model.UserPattern;
 import io.quorate.model.gtid.GtidSet;
 import io.quorate.mysql.Settings.Names.OwnName;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.regex.Pattern;
 import org.junit.jupiter.api.Test;
 
 class InstanceReaderTest {
@@ -165,8 +165,8 @@ class InstanceReaderTest {
                 Map.of(),
                 false,
                 true,
-                Optional.of(Pattern.compile("\\.(dc[0-9]+)$")),
-                Optional.of(Pattern.compile("no group")),
+                Optional.of(UserPattern.compile("\\.(dc[0-9]+)$")),
+                Optional.of(UserPattern.compile("no group")),
                 Optional.empty());
         InstanceReader withPatterns = new InstanceReader(patterns, host -> host);
         assertThat(withPatterns

@@ -6,8 +6,8 @@ import io.quorate.model.Instance;
 import io.quorate.model.InstanceKey;
 import io.quorate.model.Topologies;
 import io.quorate.model.Topology;
+import io.quorate.model.UserPattern;
 import java.util.List;
-import java.util.regex.Pattern;
 import org.junit.jupiter.api.Test;
 
 /** Whom a server in the middle leads to, and whom each of the filters keeps out. */
@@ -80,7 +80,7 @@ class NeighboursTest {
         return new DiscoverySettings(patterns(ignored), patterns(sources), patterns(replicas), List.of());
     }
 
-    private static List<Pattern> patterns(String text) {
-        return text.isEmpty() ? List.of() : List.of(Pattern.compile(text));
+    private static List<UserPattern> patterns(String text) {
+        return text.isEmpty() ? List.of() : List.of(UserPattern.compile(text));
     }
 }

@@ -4,6 +4,7 @@ import io.quorate.config.Configuration;
 import io.quorate.model.ClusterFilter;
 import io.quorate.model.InstanceKey;
 import io.quorate.model.Member;
+import io.quorate.model.UserPattern;
 import io.quorate.policy.Setting;
 import io.quorate.readmodel.ClusterView;
 import io.quorate.readmodel.FleetView;
@@ -13,7 +14,6 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.regex.Pattern;
 
 /**
  * The filters of the configuration that should find something which is known, by key. Those that keep servers from being
@@ -25,8 +25,8 @@ import java.util.regex.Pattern;
  */
 public record NamedFilters(
         Map<String, ClusterFilter> clusters,
-        Map<String, Map<String, Pattern>> hosts,
-        Map<String, Map<String, Pattern>> servers) {
+        Map<String, Map<String, UserPattern>> hosts,
+        Map<String, Map<String, UserPattern>> servers) {
 
     public static final NamedFilters NONE = new NamedFilters(Map.of(), Map.of(), Map.of());
 
@@ -35,7 +35,7 @@ public record NamedFilters(
         for (String key : List.of("RecoverMasterClusterFilters", "RecoverIntermediateMasterClusterFilters")) {
             clusters.put(key, ClusterFilter.of(c.texts(key)));
         }
-        Map<String, Map<String, Pattern>> servers = new LinkedHashMap<>();
+        Map<String, Map<String, UserPattern>> servers = new LinkedHashMap<>();
         for (String key :
                 List.of("PromotionIgnoreHostnameFilters", "ProblemIgnoreHostnameFilters", "OSCIgnoreHostnameFilters")) {
             servers.put(key, patterns(key, c));
@@ -45,8 +45,8 @@ public record NamedFilters(
     }
 
     /** By the texts as they were written. */
-    private static Map<String, Pattern> patterns(String key, Configuration c) {
-        Map<String, Pattern> patterns = new LinkedHashMap<>();
+    private static Map<String, UserPattern> patterns(String key, Configuration c) {
+        Map<String, UserPattern> patterns = new LinkedHashMap<>();
         List<String> texts = c.texts(key);
         for (int i = 0; i < texts.size(); i++) {
             patterns.put(texts.get(i), c.patterns(key).get(i));
@@ -82,7 +82,7 @@ public record NamedFilters(
                 ? List.of()
                 : IdleEntry.ofHosts(
                         label + " of " + cluster.alias(),
-                        Map.of(text, Pattern.compile(text)),
+                        Map.of(text, UserPattern.compile(text)),
                         servers,
                         InstanceKey::toString);
     }

@@ -7,13 +7,13 @@ import io.quorate.http.Settings;
 import io.quorate.model.ClusterFilter;
 import io.quorate.model.InstanceKey;
 import io.quorate.model.Thresholds;
+import io.quorate.model.UserPattern;
 import java.net.InetAddress;
 import java.net.UnknownHostException;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Predicate;
-import java.util.regex.Pattern;
 
 /** How the HTTP surface listens and what it shows. */
 public final class ToHttp {
@@ -127,8 +127,8 @@ public final class ToHttp {
                 c.duration("AccessTokenExpiryMinutes"));
     }
 
-    private static Predicate<InstanceKey> matching(List<Pattern> patterns) {
-        return key -> patterns.stream().anyMatch(p -> p.matcher(key.toString()).find());
+    private static Predicate<InstanceKey> matching(List<UserPattern> patterns) {
+        return key -> patterns.stream().anyMatch(p -> p.isFoundIn(key.toString()));
     }
 
     private static Settings.Filters filters(Configuration c) {

@@ -1,13 +1,13 @@
 package io.quorate.config.mapping;
 
 import io.quorate.config.Configuration;
+import io.quorate.model.UserPattern;
 import io.quorate.operations.plan.OperationPolicy;
 import io.quorate.operations.plan.ReplicationCompatibility;
 import io.quorate.operations.plan.SemiSyncRule;
 import io.quorate.operations.plan.pseudogtid.MarkerRule;
 import io.quorate.operations.plan.pseudogtid.PseudoGtid;
 import java.util.List;
-import java.util.regex.Pattern;
 
 /** What operations on topologies go by. */
 public final class ToOperations {
@@ -15,7 +15,7 @@ public final class ToOperations {
     private ToOperations() {}
 
     public static OperationPolicy policy(Configuration c) {
-        List<Pattern> banned = c.patterns("PromotionIgnoreHostnameFilters");
+        List<UserPattern> banned = c.patterns("PromotionIgnoreHostnameFilters");
         return new OperationPolicy(
                 new ReplicationCompatibility(
                         c.flag("VerifyReplicationFilters"),
@@ -27,7 +27,7 @@ public final class ToOperations {
                 OperationPolicy.DEFAULTS.alignment(),
                 semiSync(c),
                 c.flag("UseSuperReadOnly"),
-                key -> banned.stream().anyMatch(p -> p.matcher(key.toString()).find()),
+                key -> banned.stream().anyMatch(p -> p.mayBeFoundIn(key.toString())),
                 new PseudoGtid(
                         markers(c),
                         texts(c, "SkipBinlogEventsContaining"),

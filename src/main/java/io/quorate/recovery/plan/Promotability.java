@@ -47,7 +47,7 @@ final class Promotability {
             found.add(Objection.firm("its promotion rule is must_not"));
         }
         constraints.ignoredHosts().stream()
-                .filter(p -> p.matcher(contender.key().toString()).find())
+                .filter(p -> p.mayBeFoundIn(contender.key().toString()))
                 .findFirst()
                 .ifPresent(p -> found.add(Objection.firm(
                         constraints.decider("PromotionIgnoreHostnameFilters") + " names it (" + p + ")")));

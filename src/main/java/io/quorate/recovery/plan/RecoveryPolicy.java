@@ -3,6 +3,7 @@ package io.quorate.recovery.plan;
 import io.quorate.model.ClusterFilter;
 import io.quorate.model.Instance;
 import io.quorate.model.Member;
+import io.quorate.model.UserPattern;
 import io.quorate.operations.plan.OperationPolicy;
 import io.quorate.operations.plan.ReplicationCompatibility;
 import io.quorate.operations.plan.SemiSyncRule;
@@ -12,7 +13,6 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
-import java.util.regex.Pattern;
 
 /**
  * The rules of recovery that an operator sets.
@@ -116,7 +116,7 @@ public record RecoveryPolicy(
             boolean sameRegion,
             Optional<Duration> lagLimit,
             RelayLogs relayLogs,
-            List<Pattern> ignoredHosts,
+            List<UserPattern> ignoredHosts,
             boolean refusesKnownLoss,
             Map<String, String> overruled) {
 
@@ -148,7 +148,7 @@ public record RecoveryPolicy(
                     sameDataCenter, sameRegion, lagLimit, rule, ignoredHosts, refusesKnownLoss, overruled);
         }
 
-        public Constraints withIgnoredHosts(List<Pattern> patterns) {
+        public Constraints withIgnoredHosts(List<UserPattern> patterns) {
             return new Constraints(
                     sameDataCenter, sameRegion, lagLimit, relayLogs, patterns, refusesKnownLoss, overruled);
         }

@@ -4,10 +4,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.model.InstanceKey;
 import io.quorate.model.Topologies;
+import io.quorate.model.UserPattern;
 import io.quorate.recovery.plan.outlook.IdleEntry;
 import java.util.List;
 import java.util.Map;
-import java.util.regex.Pattern;
 import org.junit.jupiter.api.Test;
 
 class FilterWatchTest {
@@ -36,7 +36,7 @@ class FilterWatchTest {
     @Test
     void looksForHostsWhereTheFilterDoes() {
         List<InstanceKey> known = List.of(Topologies.key("db1"), Topologies.key("db2:3307"));
-        Map<String, Pattern> patterns = Map.of("3307$", Pattern.compile("3307$"));
+        Map<String, UserPattern> patterns = Map.of("3307$", UserPattern.compile("3307$"));
         assertThat(IdleEntry.ofHosts("K", patterns, known, InstanceKey::toString))
                 .isEmpty();
         assertThat(IdleEntry.ofHosts("K", patterns, known, InstanceKey::host))

@@ -4,13 +4,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.model.InstanceKey;
 import io.quorate.model.Topologies;
+import io.quorate.model.UserPattern;
 import io.quorate.recovery.plan.RecoveryPolicy.Constraints;
 import io.quorate.recovery.plan.RecoveryPolicy.RelayLogs;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.regex.Pattern;
 import org.junit.jupiter.api.Test;
 
 class DeadPrimaryPlannerTest {
@@ -298,7 +298,9 @@ class DeadPrimaryPlannerTest {
         assertThat(Plans.plan(text, DEFAULT.with(Constraints.NONE.withLagLimit(Optional.of(Duration.ofMinutes(10)))))
                         .successor())
                 .isEqualTo(key("db3"));
-        assertThat(Plans.plan(text, DEFAULT.with(Constraints.NONE.withIgnoredHosts(List.of(Pattern.compile("db2:")))))
+        assertThat(Plans.plan(
+                                text,
+                                DEFAULT.with(Constraints.NONE.withIgnoredHosts(List.of(UserPattern.compile("db2:")))))
                         .successor())
                 .isEqualTo(key("db3"));
         assertThat(Plans.plan(text, DEFAULT).successor()).isEqualTo(key("db2"));

@@ -4,12 +4,13 @@ import io.quorate.model.Instance;
 import io.quorate.model.InstanceKey;
 import io.quorate.model.Member;
 import io.quorate.model.Topology;
+import io.quorate.model.UserPattern;
 import io.quorate.operations.plan.Checked;
 import io.quorate.operations.plan.Planned.Refusal;
 import io.quorate.operations.plan.RefusalCode;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.regex.Pattern;
+import java.util.function.Predicate;
 import java.util.regex.PatternSyntaxException;
 
 /** Which replicas of a server a request for many means. */
@@ -22,11 +23,12 @@ final class Selection {
      * its replication group are none: they follow whoever the group elects.
      */
     static List<InstanceKey> replicas(Topology topology, InstanceKey source, String pattern, InstanceKey except) {
+        Predicate<InstanceKey> matches = matcher(pattern);
         return topology.replicasOf(source).stream()
                 .filter(member -> !isGroupSecondary(member))
                 .map(Member::key)
                 .filter(key -> !key.equals(except))
-                .filter(key -> matches(pattern, key))
+                .filter(matches)
                 .toList();
     }
 
@@ -51,19 +53,19 @@ final class Selection {
         return member.instance().map(Instance::isGroupSecondary).orElse(false);
     }
 
-    private static boolean matches(String pattern, InstanceKey key) {
+    private static Predicate<InstanceKey> matcher(String pattern) {
         try {
-            return pattern.isEmpty()
-                    || Pattern.compile(pattern).matcher(key.toString()).find();
+            UserPattern compiled = UserPattern.compile(pattern);
+            return key -> compiled.isFoundIn(key.toString());
         } catch (PatternSyntaxException e) {
-            return false;
+            return key -> false;
         }
     }
 
     /** Refused when the pattern is none. */
     static Checked<String> pattern(String pattern) {
         try {
-            Pattern.compile(pattern);
+            UserPattern.compile(pattern);
             return Checked.of(pattern);
         } catch (PatternSyntaxException e) {
             return Checked.refused(new Refusal(

@@ -1,10 +1,10 @@
 package io.quorate.operations.plan.pseudogtid;
 
+import io.quorate.model.UserPattern;
 import java.time.Instant;
 import java.util.Locale;
 import java.util.Optional;
 import java.util.function.Predicate;
-import java.util.regex.Pattern;
 
 /**
  * What a marker looks like: a statement without effect and with a text of its own, which stands in the logs of all servers
@@ -25,10 +25,10 @@ public record MarkerRule(Predicate<String> isMarker, String ascendingAfter, Stri
     }
 
     /** Markers hold something of this form. */
-    public static MarkerRule like(Pattern pattern, String ascendingAfter) {
+    public static MarkerRule like(UserPattern pattern, String ascendingAfter) {
         return pattern.pattern().isEmpty()
                 ? NONE
-                : new MarkerRule(event -> pattern.matcher(event).find(), ascendingAfter, pattern.pattern());
+                : new MarkerRule(event -> pattern.isFoundIn(event), ascendingAfter, pattern.pattern());
     }
 
     public boolean isConfigured() {

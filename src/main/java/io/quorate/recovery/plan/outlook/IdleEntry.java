@@ -2,13 +2,13 @@ package io.quorate.recovery.plan.outlook;
 
 import io.quorate.model.ClusterFilter;
 import io.quorate.model.InstanceKey;
+import io.quorate.model.UserPattern;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Function;
 import java.util.function.Predicate;
-import java.util.regex.Pattern;
 
 /**
  * An entry of a filter that finds nothing: a name that was mistyped, or has changed since.
@@ -42,7 +42,7 @@ public record IdleEntry(String key, String entry, String finds) {
      */
     public static List<IdleEntry> ofHosts(
             String key,
-            Map<String, Pattern> patterns,
+            Map<String, UserPattern> patterns,
             Collection<InstanceKey> known,
             Function<InstanceKey, String> searched) {
         List<IdleEntry> idle = new ArrayList<>();
@@ -54,8 +54,8 @@ public record IdleEntry(String key, String entry, String finds) {
         return idle;
     }
 
-    private static Predicate<InstanceKey> finds(Pattern pattern, Function<InstanceKey, String> searched) {
-        return server -> pattern.matcher(searched.apply(server)).find();
+    private static Predicate<InstanceKey> finds(UserPattern pattern, Function<InstanceKey, String> searched) {
+        return server -> pattern.mayBeFoundIn(searched.apply(server));
     }
 
     /** {@code RecoverMasterClusterFilters: "alias=ordres" finds no cluster that is known}. */

@@ -2,8 +2,8 @@ package io.quorate.operations.plan.pseudogtid;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.quorate.model.UserPattern;
 import java.time.Instant;
-import java.util.regex.Pattern;
 import org.junit.jupiter.api.Test;
 
 class MarkerRuleTest {
@@ -22,7 +22,7 @@ class MarkerRuleTest {
 
     @Test
     void aPatternIsSoughtAnywhereInTheText() {
-        MarkerRule rule = MarkerRule.like(Pattern.compile("pseudo_gtid_hint__asc:[0-9a-f]+"), "");
+        MarkerRule rule = MarkerRule.like(UserPattern.compile("pseudo_gtid_hint__asc:[0-9a-f]+"), "");
         assertThat(rule.isMarker())
                 .accepts("use `meta`; drop view if exists `meta`.`_pseudo_gtid_hint__asc:5F`".replace("5F", "5f"));
         assertThat(rule.order("anything asc:1")).isEmpty();
@@ -32,6 +32,6 @@ class MarkerRuleTest {
     @Test
     void withoutAPatternNothingIsAMarker() {
         assertThat(MarkerRule.holding("", "asc:").isConfigured()).isFalse();
-        assertThat(MarkerRule.like(Pattern.compile(""), "").isMarker()).rejects("anything");
+        assertThat(MarkerRule.like(UserPattern.compile(""), "").isMarker()).rejects("anything");
     }
 }

@@ -9,6 +9,7 @@ import io.quorate.model.InstanceKey;
 import io.quorate.model.RecoveryKind;
 import io.quorate.model.RecoveryRecord;
 import io.quorate.model.Topologies;
+import io.quorate.model.UserPattern;
 import io.quorate.operations.plan.OperationPolicy;
 import io.quorate.operations.plan.Plan;
 import io.quorate.operations.plan.SemiSyncRule;
@@ -29,7 +30,6 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.function.Predicate;
-import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.DynamicTest;
 import org.junit.jupiter.api.Test;
@@ -164,14 +164,14 @@ class RecoveryScenarioTest {
                 .withRefusalOfKnownLoss(settings.contains("refuse-known-loss"));
     }
 
-    private static Optional<Pattern> never(Scenario scenario) {
-        return scenario.setting("never=").map(Pattern::compile);
+    private static Optional<UserPattern> never(Scenario scenario) {
+        return scenario.setting("never=").map(UserPattern::compile);
     }
 
     private static OperationPolicy moves(Scenario scenario) {
         OperationPolicy usual = OperationPolicy.DEFAULTS;
         Predicate<InstanceKey> mayNotLead = key -> never(scenario)
-                .filter(pattern -> pattern.matcher(key.toString()).find())
+                .filter(pattern -> pattern.isFoundIn(key.toString()))
                 .isPresent();
         return new OperationPolicy(
                 usual.compatibility(),

@@ -9,6 +9,7 @@ import io.quorate.model.RecoveryKind;
 import io.quorate.model.RecoveryRecord;
 import io.quorate.model.Topologies;
 import io.quorate.model.Topology;
+import io.quorate.model.UserPattern;
 import io.quorate.recovery.plan.RecoveryGate;
 import io.quorate.recovery.plan.RecoveryPolicy;
 import io.quorate.recovery.plan.gate.Check;
@@ -18,7 +19,6 @@ import java.time.Instant;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.regex.Pattern;
 
 /** For each gate a cluster that it keeps from being recovered, and nothing else does. */
 final class ShutGates {
@@ -43,7 +43,8 @@ final class ShutGates {
             case EVIDENCE ->
                 drawn("db1 primary refused attempts=9 failing=60s\n+ db2 io-stopped sql-stopped\n"
                         + "+ db3 io-stopped sql-stopped");
-            case IGNORED_HOST -> scene(DEAD, Scenes.EVERYWHERE, analysis(List.of(Pattern.compile("^db1$"))), NOTHING);
+            case IGNORED_HOST ->
+                scene(DEAD, Scenes.EVERYWHERE, analysis(List.of(UserPattern.compile("^db1$"))), NOTHING);
             case RUNNING_RECOVERY -> after(record("db9"));
             case KIND_SWITCH -> locked();
             case GLOBAL_SWITCH ->
@@ -136,7 +137,7 @@ final class ShutGates {
     }
 
     /** A read-only primary is a failure. */
-    private static AnalysisSettings analysis(List<Pattern> ignoredHosts) {
+    private static AnalysisSettings analysis(List<UserPattern> ignoredHosts) {
         AnalysisSettings d = AnalysisSettings.DEFAULT;
         return new AnalysisSettings(
                 d.pollPeriod(),

@@ -4,6 +4,7 @@ import io.quorate.analysis.Scenario;
 import io.quorate.model.BusyClient;
 import io.quorate.model.Topologies;
 import io.quorate.model.Topology;
+import io.quorate.model.UserPattern;
 import io.quorate.operations.plan.Checked;
 import io.quorate.operations.plan.OperationPolicy;
 import io.quorate.operations.plan.Prediction;
@@ -15,7 +16,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
-import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.DynamicTest;
@@ -105,7 +105,7 @@ class TakeoverScenarioTest {
         Constraints constraints = Constraints.NONE
                 .withSameDataCenter(settings.contains("same-data-center"))
                 .withSameRegion(settings.contains("same-region"))
-                .withIgnoredHosts(scenario.setting("never=").map(Pattern::compile).stream()
+                .withIgnoredHosts(scenario.setting("never=").map(UserPattern::compile).stream()
                         .toList());
         Duration window = scenario.setting("window=").map(Topologies::span).orElse(TakeoverPolicy.DEFAULT.window());
         return new TakeoverPolicy(RecoveryPolicy.DEFAULT.with(constraints), OperationPolicy.DEFAULTS, window);

@@ -1,10 +1,9 @@
-package io.quorate.config;
+package io.quorate.model;
 
-import java.util.regex.Pattern;
 import java.util.regex.PatternSyntaxException;
 
 /**
- * Compiles the regular expressions of old files, which were written for Go's engine (RE2 syntax). Java's engine takes
+ * Translates regular expressions written for Go's engine (RE2 syntax). Java's engine takes
  * nearly all of it; three things are rewritten: named groups {@code (?P<n>…)}, POSIX classes {@code [[:digit:]]}, and,
  * inside brackets, {@code [} and {@code &&}, which mean themselves there but not in Java.
  */
@@ -12,11 +11,7 @@ final class RegexSyntax {
 
     private RegexSyntax() {}
 
-    /** The expression in Java's terms; {@link PatternSyntaxException} if it is none. */
-    static Pattern compile(String expression) {
-        return Pattern.compile(toJava(expression));
-    }
-
+    /** @throws PatternSyntaxException for an unknown POSIX class */
     static String toJava(String expression) {
         StringBuilder java = new StringBuilder();
         boolean inBrackets = false;

@@ -1,0 +1,114 @@
+package io.quorate.model;
+
+import io.quorate.model.RegexTokens.Token;
+import java.util.List;
+import java.util.Optional;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+
+/**
+ * Runs an expression on {@code java.util.regex} under a deadline. The deadline counts steps instead of time, so a
+ * result does not depend on the node or its load.
+ */
+final class BacktrackingRegex implements UserPattern.Engine {
+
+    private static final long BASE_STEPS = 1_000_000;
+    private static final long STEPS_PER_CHARACTER = 100;
+
+    /**
+     * Always matches, and with transparent bounds makes the matcher call {@link CharSequence#length}. This meters
+     * backtracking among empty matches, which reads no character.
+     */
+    private static final String CHECKPOINT = "(?=)";
+
+    /** Expression characters, or mandatory repetitions, that count as one step at a checkpoint. */
+    private static final int SIZE_PER_STEP = 32;
+
+    private final Pattern pattern;
+    private final long checkpointSteps;
+
+    /** @throws java.util.regex.PatternSyntaxException if the expression is not in Java syntax */
+    BacktrackingRegex(String expression) {
+        // Compiled as written first, so that a syntax error names the right position.
+        List<Token> tokens = RegexTokens.ofJava(Pattern.compile(expression).pattern());
+        StringBuilder metered = new StringBuilder(CHECKPOINT);
+        for (Token token : tokens) {
+            metered.append(
+                    switch (token.kind()) {
+                        case OR, CLOSE -> CHECKPOINT + token.text();
+                        case QUANTIFIER -> token.text() + CHECKPOINT;
+                        case OPEN, FLAGS, CLASS, ATOM -> token.text();
+                    });
+        }
+        this.pattern = Pattern.compile(metered.toString());
+        this.checkpointSteps = 1 + tokens.stream().mapToLong(Token::min).sum() / SIZE_PER_STEP;
+    }
+
+    @Override
+    public boolean find(String text) {
+        return matcher(text).find();
+    }
+
+    @Override
+    public Optional<String> firstGroup(String text) {
+        Matcher matcher = matcher(text);
+        return matcher.find() ? Optional.ofNullable(matcher.group(1)) : Optional.empty();
+    }
+
+    @Override
+    public int groupCount() {
+        return pattern.matcher("").groupCount();
+    }
+
+    private Matcher matcher(String text) {
+        return pattern.matcher(new MeteredText(text)).useTransparentBounds(true);
+    }
+
+    /** The search used up its steps. */
+    static final class DeadlineExceeded extends RuntimeException {
+        private static final long serialVersionUID = 1L;
+
+        DeadlineExceeded() {
+            super(null, null, false, false);
+        }
+    }
+
+    private final class MeteredText implements CharSequence {
+        private final String text;
+        private long stepsLeft;
+
+        MeteredText(String text) {
+            this.text = text;
+            this.stepsLeft = BASE_STEPS + STEPS_PER_CHARACTER * text.length();
+        }
+
+        private void spend(long steps) {
+            stepsLeft -= steps;
+            if (stepsLeft < 0) {
+                throw new DeadlineExceeded();
+            }
+        }
+
+        @Override
+        public int length() {
+            spend(checkpointSteps);
+            return text.length();
+        }
+
+        @Override
+        public char charAt(int index) {
+            spend(1);
+            return text.charAt(index);
+        }
+
+        @Override
+        public CharSequence subSequence(int start, int end) {
+            return text.substring(start, end);
+        }
+
+        @Override
+        public String toString() {
+            return text;
+        }
+    }
+}

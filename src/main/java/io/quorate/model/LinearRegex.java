@@ -1,0 +1,85 @@
+package io.quorate.model;
+
+import com.google.re2j.Matcher;
+import com.google.re2j.Pattern;
+import com.google.re2j.PatternSyntaxException;
+import io.quorate.model.RegexTokens.Token;
+import java.util.ArrayDeque;
+import java.util.Deque;
+import java.util.List;
+import java.util.Optional;
+
+/** Runs an expression on RE2/J, in time proportional to the length of the text. */
+final class LinearRegex implements UserPattern.Engine {
+
+    /** RE2/J expands counted repetitions without a limit: three nested counts of 1000 would exhaust the heap. */
+    private static final long MAX_EXPANDED_SIZE = 4_000;
+
+    /** RE2/J compiles groups recursively. */
+    private static final int MAX_DEPTH = 100;
+
+    private final Pattern pattern;
+
+    private LinearRegex(Pattern pattern) {
+        this.pattern = pattern;
+    }
+
+    /** Empty if the expression is not in RE2 syntax, or RE2/J cannot compile it within bounds. */
+    static Optional<UserPattern.Engine> compile(String expression) {
+        List<Token> tokens = RegexTokens.ofRe2(expression);
+        if (!isSmall(tokens) || foldsBeyondAscii(expression, tokens)) {
+            return Optional.empty();
+        }
+        try {
+            return Optional.of(new LinearRegex(Pattern.compile(expression)));
+        } catch (PatternSyntaxException notRe2) {
+            return Optional.empty();
+        }
+    }
+
+    /** Java's {@code (?i)} folds ASCII only, and existing patterns keep that meaning. */
+    private static boolean foldsBeyondAscii(String expression, List<Token> tokens) {
+        return tokens.stream().anyMatch(token -> token.setsFlag('i'))
+                && (expression.contains("\\x{") || expression.chars().anyMatch(c -> c > 127));
+    }
+
+    private static boolean isSmall(List<Token> tokens) {
+        Deque<Long> groupStarts = new ArrayDeque<>();
+        long size = 0;
+        long operandStart = 0;
+        for (Token token : tokens) {
+            switch (token.kind()) {
+                case OPEN -> groupStarts.push(size++);
+                case CLOSE -> operandStart = groupStarts.isEmpty() ? 0 : groupStarts.pop();
+                case QUANTIFIER ->
+                    size += 1 + (size - operandStart) * Math.min(Math.max(token.max() - 1, 0), MAX_EXPANDED_SIZE);
+                case FLAGS -> {}
+                case OR, CLASS, ATOM -> {
+                    // A quantifier after an empty quotation applies to the operand before it.
+                    operandStart = token.text().equals("\\Q\\E") ? operandStart : size;
+                    size += token.text().startsWith("\\Q") ? token.text().length() : 1;
+                }
+            }
+            if (size > MAX_EXPANDED_SIZE || groupStarts.size() > MAX_DEPTH) {
+                return false;
+            }
+        }
+        return true;
+    }
+
+    @Override
+    public boolean find(String text) {
+        return pattern.matcher(text).find();
+    }
+
+    @Override
+    public Optional<String> firstGroup(String text) {
+        Matcher matcher = pattern.matcher(text);
+        return matcher.find() ? Optional.ofNullable(matcher.group(1)) : Optional.empty();
+    }
+
+    @Override
+    public int groupCount() {
+        return pattern.groupCount();
+    }
+}

@@ -1,0 +1,125 @@
+package io.quorate.model;
+
+import java.util.Optional;
+import java.util.function.Supplier;
+import java.util.regex.Pattern;
+import java.util.regex.PatternSyntaxException;
+
+/**
+ * A regular expression from a configuration file, a policy or a request. Every search ends in bounded time: RE2 (Go)
+ * syntax runs on {@link LinearRegex}, and syntax that only Java has, such as look-around, on {@link BacktrackingRegex}.
+ * Immutable and thread-safe.
+ */
+public final class UserPattern {
+
+    private static final Pattern POSIX_CLASS = Pattern.compile("\\[:\\^?[a-z]+:]");
+
+    /** Vertical white space, octal escapes and back references: valid in both syntaxes, with different meanings. */
+    private static final Pattern AMBIGUOUS_ESCAPE = Pattern.compile("\\\\[v0-9]");
+
+    /** The outcome of a search. */
+    public enum Result {
+        FOUND,
+        NOT_FOUND,
+        /** The search reached its deadline. */
+        UNDECIDED
+    }
+
+    interface Engine {
+        boolean find(String text);
+
+        Optional<String> firstGroup(String text);
+
+        int groupCount();
+    }
+
+    private final String expression;
+    private final Engine engine;
+
+    private UserPattern(String expression, Engine engine) {
+        this.expression = expression;
+        this.engine = engine;
+    }
+
+    /**
+     * Accepts both syntaxes. Inside brackets, {@code [} and {@code &&} are Java's union and intersection.
+     *
+     * @throws PatternSyntaxException if the expression is valid in neither
+     */
+    public static UserPattern compile(String expression) {
+        boolean hasSetOperation = RegexTokens.ofJava(expression).stream()
+                .filter(token -> token.kind() == RegexTokens.Kind.CLASS)
+                .map(token -> POSIX_CLASS.matcher(token.text().substring(1)).replaceAll(""))
+                .anyMatch(members -> members.contains("[") || members.contains("&&"));
+        try {
+            return hasSetOperation ? compileJava(expression) : compileGo(expression);
+        } catch (PatternSyntaxException e) {
+            return hasSetOperation ? compileGo(expression) : compileJava(expression);
+        }
+    }
+
+    /** As {@link #compile}, but inside brackets {@code [} and {@code &&} are literals, as in orchestrator. */
+    public static UserPattern compileGo(String expression) {
+        Optional<Engine> linear = LinearRegex.compile(expression);
+        if (linear.isPresent() && !isAmbiguous(expression)) {
+            return new UserPattern(expression, linear.get());
+        }
+        try {
+            return new UserPattern(expression, new BacktrackingRegex(RegexSyntax.toJava(expression)));
+        } catch (PatternSyntaxException e) {
+            return new UserPattern(expression, linear.orElseThrow(() -> e));
+        }
+    }
+
+    private static UserPattern compileJava(String expression) {
+        return new UserPattern(expression, new BacktrackingRegex(expression));
+    }
+
+    private static boolean isAmbiguous(String expression) {
+        return AMBIGUOUS_ESCAPE.matcher(expression).find()
+                || RegexTokens.ofRe2(expression).stream().anyMatch(token -> token.setsFlag('U'));
+    }
+
+    /** Searches anywhere in the text. */
+    public Result search(String text) {
+        return bounded(() -> engine.find(text) ? Result.FOUND : Result.NOT_FOUND, Result.UNDECIDED);
+    }
+
+    /** For patterns that select: an undecided search selects nothing. */
+    public boolean isFoundIn(String text) {
+        return search(text) == Result.FOUND;
+    }
+
+    /** For patterns that forbid an action: an undecided search forbids it. */
+    public boolean mayBeFoundIn(String text) {
+        return search(text) != Result.NOT_FOUND;
+    }
+
+    /** What the first group captured; empty without a group or a match. */
+    public Optional<String> firstGroupIn(String text) {
+        return hasGroup() ? bounded(() -> engine.firstGroup(text), Optional.empty()) : Optional.empty();
+    }
+
+    public boolean hasGroup() {
+        return engine.groupCount() > 0;
+    }
+
+    private static <T> T bounded(Supplier<T> search, T undecided) {
+        try {
+            return search.get();
+        } catch (BacktrackingRegex.DeadlineExceeded | StackOverflowError e) {
+            // Java's matcher recurses once per repetition of a group.
+            return undecided;
+        }
+    }
+
+    /** The expression as written. */
+    public String pattern() {
+        return expression;
+    }
+
+    @Override
+    public String toString() {
+        return expression;
+    }
+}
