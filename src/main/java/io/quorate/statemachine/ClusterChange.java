@@ -65,7 +65,14 @@ public sealed interface ClusterChange extends Change {
             String held = overrides.getOrDefault(from, alias);
             SortedMap<String, String> left = Notes.minus(overrides, from);
             return Transition.done(state.with(state.clusters().following(from, to))
+                    .with(state.recoveries().withStatuses(this::moved))
                     .with(state.notes().withAliasOverrides(held.isEmpty() ? left : Notes.plus(left, to, held))));
+        }
+
+        private ServerStatuses moved(ServerStatuses statuses) {
+            return InstanceKey.parse(from)
+                    .flatMap(former -> InstanceKey.parse(to).map(next -> statuses.following(former, next)))
+                    .orElse(statuses);
         }
     }
 

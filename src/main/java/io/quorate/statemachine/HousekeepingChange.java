@@ -16,7 +16,10 @@ public sealed interface HousekeepingChange extends Change {
         public Transition applyTo(ClusterState state) {
             return Transition.done(state.with(state.fleet().withoutLapsed(at))
                     .with(state.notes().withoutLapsed(at, candidatesRegisteredAfter))
-                    .with(state.recoveries().withoutOlderThan(historyAfter, at))
+                    .with(state.recoveries()
+                            .withoutOlderThan(historyAfter, at)
+                            .withStatuses(all -> all.withoutOlderThan(
+                                    historyAfter, state.fleet().known())))
                     .with(state.registrations().withoutLapsed(at, historyAfter))
                     .with(state.audits().withoutOlderThan(historyAfter))
                     .with(state.operations().withoutLapsed(at))

@@ -5,6 +5,7 @@ import io.quorate.model.FailureSummary;
 import io.quorate.model.InstanceKey;
 import io.quorate.model.RecoveryKind;
 import io.quorate.model.RecoveryRecord;
+import io.quorate.model.ServerStatus;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
@@ -128,7 +129,12 @@ public sealed interface RecoveryChange extends Change {
             if (history.recoveries().stream().noneMatch(own)) {
                 return Transition.refused(state, "no recovery with uid " + uid + " runs in epoch " + epoch);
             }
-            return Transition.done(state.with(history.withRecoveries(own, r -> r.undertaking(undertaking))));
+            RecoveryRecord recovery = history.recovery(uid).orElseThrow();
+            return Transition.done(state.with(history.withRecoveries(own, r -> r.undertaking(undertaking))
+                    .withStatuses(all -> undertaking
+                            .successor()
+                            .map(candidate -> all.promoting(recovery, candidate))
+                            .orElse(all))));
         }
     }
 
@@ -142,12 +148,14 @@ public sealed interface RecoveryChange extends Change {
             implements RecoveryChange {
         @Override
         public Transition applyTo(ClusterState state) {
-            boolean isRunning = state.recoveries().recoveries().stream()
-                    .anyMatch(r -> r.uid().equals(uid) && r.isRunning());
-            return isRunning
-                    ? new KeyValueChange.WriteKeyValues(List.of(), puts, deletes).applyTo(state)
-                    : Transition.refused(
-                            state, "no recovery with uid " + uid + " runs; its successor is not published");
+            RecoveryHistory history = state.recoveries();
+            return history.recoveries().stream()
+                    .filter(r -> r.uid().equals(uid) && r.isRunning())
+                    .findFirst()
+                    .map(running -> state.with(history.withStatuses(all -> all.published(running))))
+                    .map(new KeyValueChange.WriteKeyValues(List.of(), puts, deletes)::applyTo)
+                    .orElseGet(() -> Transition.refused(
+                            state, "no recovery with uid " + uid + " runs; its successor is not published"));
         }
     }
 
@@ -186,6 +194,7 @@ public sealed interface RecoveryChange extends Change {
             InstanceKey failed = recovery.get().failure().key();
             return Transition.done(
                     state.with(history.withRecoveries(r -> r.uid().equals(uid), r -> r.resolved(result, at))
+                            .withStatuses(all -> all.resolved(recovery.get().resolved(result, at)))
                             .withDetections(
                                     d -> result.isSuccessful()
                                             && d.failure().key().equals(failed),
@@ -329,6 +338,46 @@ public sealed interface RecoveryChange extends Change {
                 changed = changed.withDetections(d -> scope.covers(d.id(), "", d.failure()), d -> d.endedAt(at));
             }
             return Transition.done(state.with(changed), count);
+        }
+    }
+
+    /**
+     * Changes the status of a server. Accepted during and after the recovery, from any leader; refused if a later recovery
+     * has set the status, or if the server has rejoined or was released.
+     *
+     * @param message for the timeline; empty for none
+     */
+    record SetServerStatus(String uid, InstanceKey key, ServerStatus.Event event, Instant at, String message)
+            implements RecoveryChange {
+        @Override
+        public Transition applyTo(ClusterState state) {
+            RecoveryHistory history = state.recoveries();
+            return history.servers()
+                    .after(uid, history.recovery(uid), key, event, at)
+                    .map(history::with)
+                    .map(next ->
+                            Transition.done(state.with(message.isEmpty() ? next : next.withStep(uid, at, message))))
+                    .orElseGet(() -> Transition.refused(
+                            state, "the status of " + key + " has changed since recovery " + uid + " set it"));
+        }
+
+        @Override
+        public int format() {
+            return Formats.V2;
+        }
+    }
+
+    /** Stores the statuses that {@link StatusMigration} derives. From then on timeline messages have no effect. */
+    record MigrateServerStatuses(Instant at) implements RecoveryChange {
+        @Override
+        public Transition applyTo(ClusterState state) {
+            return Transition.done(
+                    state.with(state.recoveries().with(state.recoveries().servers())));
+        }
+
+        @Override
+        public int format() {
+            return Formats.V2;
         }
     }
 

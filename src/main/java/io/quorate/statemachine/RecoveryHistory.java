@@ -1,5 +1,6 @@
 package io.quorate.statemachine;
 
+import com.fasterxml.jackson.annotation.JsonInclude;
 import io.quorate.model.DetectionRecord;
 import io.quorate.model.InstanceKey;
 import io.quorate.model.RecoveryKind;
@@ -20,24 +21,46 @@ import org.pcollections.PSequence;
  *
  * @param areDisabled the global switch: no automatic recovery while true
  * @param nextId the number of the next detection, recovery or step; one sequence for all three
+ * @param statuses empty until migrated from format 1; read {@link #servers()} instead
  */
 public record RecoveryHistory(
         List<DetectionRecord> detections,
         List<RecoveryRecord> recoveries,
         List<RecoveryStep> steps,
         boolean areDisabled,
-        long nextId) {
+        long nextId,
+        @JsonInclude(JsonInclude.Include.NON_ABSENT) Optional<ServerStatuses> statuses) {
 
     static final int MOST_DETECTIONS = 5_000;
     static final int MOST_RECOVERIES = 2_000;
     static final int MOST_STEPS = 40_000;
 
-    public static final RecoveryHistory EMPTY = new RecoveryHistory(List.of(), List.of(), List.of(), false, 1);
+    public static final RecoveryHistory EMPTY =
+            new RecoveryHistory(List.of(), List.of(), List.of(), false, 1, Optional.empty());
 
     public RecoveryHistory {
         detections = Persistent.list(detections);
         recoveries = Persistent.list(recoveries);
         steps = Persistent.list(steps);
+    }
+
+    /** The status of each server. Until the migration this scans the history, so do not call it for every probe. */
+    public ServerStatuses servers() {
+        return statuses.orElseGet(() -> StatusMigration.derive(recoveries, steps));
+    }
+
+    RecoveryHistory with(ServerStatuses next) {
+        return new RecoveryHistory(detections, recoveries, steps, areDisabled, nextId, Optional.of(next));
+    }
+
+    /** Changes nothing until the migration, so that all nodes of a mixed-version Raft cluster keep the same state. */
+    RecoveryHistory withStatuses(UnaryOperator<ServerStatuses> change) {
+        return statuses.map(change).map(this::with).orElse(this);
+    }
+
+    private boolean isNeeded(RecoveryRecord recovery) {
+        return recovery.isRunning()
+                || statuses.filter(all -> all.hasPendingReplica(recovery.uid())).isPresent();
     }
 
     public Optional<RecoveryRecord> recovery(String uid) {
@@ -67,11 +90,11 @@ public record RecoveryHistory(
 
     RecoveryHistory withDetection(DetectionRecord added) {
         return new RecoveryHistory(
-                plus(detections, added, MOST_DETECTIONS), recoveries, steps, areDisabled, nextId + 1);
+                plus(detections, added, MOST_DETECTIONS), recoveries, steps, areDisabled, nextId + 1, statuses);
     }
 
     RecoveryHistory withRecovery(RecoveryRecord added) {
-        return new RecoveryHistory(detections, withRoomFor(added), steps, areDisabled, nextId + 1);
+        return new RecoveryHistory(detections, withRoomFor(added), steps, areDisabled, nextId + 1, statuses);
     }
 
     /** The oldest that ended goes when there are too many; one that runs never does. */
@@ -81,7 +104,7 @@ public record RecoveryHistory(
             return all;
         }
         for (int i = 0; i < all.size(); i++) {
-            if (!all.get(i).isRunning()) {
+            if (!isNeeded(all.get(i))) {
                 return all.minus(i);
             }
         }
@@ -90,32 +113,32 @@ public record RecoveryHistory(
 
     RecoveryHistory withStep(String uid, Instant at, String message) {
         RecoveryStep step = new RecoveryStep(nextId, uid, at, message);
-        return new RecoveryHistory(detections, recoveries, plus(steps, step, MOST_STEPS), areDisabled, nextId + 1);
+        return new RecoveryHistory(
+                detections, recoveries, plus(steps, step, MOST_STEPS), areDisabled, nextId + 1, statuses);
     }
 
     RecoveryHistory withRecoveries(Predicate<RecoveryRecord> which, UnaryOperator<RecoveryRecord> change) {
         List<RecoveryRecord> changed = recoveries.stream()
                 .map(r -> which.test(r) ? change.apply(r) : r)
                 .toList();
-        return new RecoveryHistory(detections, changed, steps, areDisabled, nextId);
+        return new RecoveryHistory(detections, changed, steps, areDisabled, nextId, statuses);
     }
 
     RecoveryHistory withDetections(Predicate<DetectionRecord> which, UnaryOperator<DetectionRecord> change) {
         List<DetectionRecord> changed = detections.stream()
                 .map(d -> which.test(d) ? change.apply(d) : d)
                 .toList();
-        return new RecoveryHistory(changed, recoveries, steps, areDisabled, nextId);
+        return new RecoveryHistory(changed, recoveries, steps, areDisabled, nextId, statuses);
     }
 
     RecoveryHistory withDisabled(boolean disabled) {
-        return new RecoveryHistory(detections, recoveries, steps, disabled, nextId);
+        return new RecoveryHistory(detections, recoveries, steps, disabled, nextId, statuses);
     }
 
     /** Without what is older than the retention; running recoveries and active periods stay. */
     RecoveryHistory withoutOlderThan(Instant oldest, Instant now) {
         List<RecoveryRecord> keptRecoveries = recoveries.stream()
-                .filter(r ->
-                        r.isRunning() || r.isActiveAt(now) || !r.startedAt().isBefore(oldest))
+                .filter(r -> !r.startedAt().isBefore(oldest) || r.isActiveAt(now) || isNeeded(r))
                 .toList();
         List<DetectionRecord> keptDetections = detections.stream()
                 .filter(d -> d.isActiveAt(now) || !d.startedAt().isBefore(oldest))
@@ -124,7 +147,7 @@ public record RecoveryHistory(
         List<RecoveryStep> keptSteps = steps.stream()
                 .filter(s -> !s.at().isBefore(oldest) || keptUids.contains(s.recoveryUid()))
                 .toList();
-        return new RecoveryHistory(keptDetections, keptRecoveries, keptSteps, areDisabled, nextId);
+        return new RecoveryHistory(keptDetections, keptRecoveries, keptSteps, areDisabled, nextId, statuses);
     }
 
     /** The oldest goes when there are too many: a snapshot must stay small whatever the retention allows. */

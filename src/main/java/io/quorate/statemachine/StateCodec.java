@@ -75,6 +75,8 @@ public final class StateCodec {
         names.put("resolve-recovery", RecoveryChange.ResolveRecovery.class);
         names.put("owe-recovery-hooks", RecoveryChange.OweHooks.class);
         names.put("settle-recovery-hooks", RecoveryChange.SettleHooks.class);
+        names.put("set-server-status", RecoveryChange.SetServerStatus.class);
+        names.put("migrate-server-statuses", RecoveryChange.MigrateServerStatuses.class);
         names.put("abandon-recovery", RecoveryChange.AbandonRecovery.class);
         names.put("ack-recovery", RecoveryChange.Acknowledge.class);
         names.put("set-recoveries-disabled", RecoveryChange.SetRecoveriesDisabled.class);

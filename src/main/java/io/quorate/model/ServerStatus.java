@@ -1,0 +1,132 @@
+package io.quorate.model;
+
+import java.time.Instant;
+import java.util.Collections;
+import java.util.SortedSet;
+import java.util.TreeSet;
+
+/**
+ * The status of a server that a recovery replaced or could not repoint. It outlives the recovery record.
+ *
+ * @param recoveryId the recovery that set it; an older recovery cannot overwrite it
+ * @param failed the server whose failure that recovery handled
+ * @param primary the current primary of the cluster, updated by later promotions. While {@link State#REPLACING}: the
+ *     candidate, or the server itself if none is chosen yet. After a recovery that replaced no primary: the failed server
+ * @param since when the status last changed
+ * @param marks facts that hold in addition to the state
+ */
+public record ServerStatus(
+        InstanceKey key,
+        long recoveryId,
+        String recoveryUid,
+        InstanceKey failed,
+        InstanceKey primary,
+        Role role,
+        State state,
+        Instant since,
+        SortedSet<Mark> marks) {
+
+    /** What the server was in the recovery. The constant names are stored. */
+    public enum Role {
+        PRIMARY,
+        CO_PRIMARY,
+        /** A candidate that became unreachable during its promotion and may be writable. */
+        CANDIDATE,
+        REPLICA
+    }
+
+    /** The constant names are stored. */
+    public enum State {
+        /** A recovery is replacing this primary and may still roll back. */
+        REPLACING,
+        /** Must be read-only, and has not been seen read-only yet. */
+        FENCE_PENDING,
+        /** Must be read-only, and has been seen or made read-only. */
+        FENCED,
+        /** The first release fenced it once and stopped tracking it. An operator may have put it back into service. */
+        UNVERIFIED,
+        /** A replica whose repointing is retried in the background. */
+        REPOINT_PENDING,
+        /** Not fenced, and not yet seen replicating from the new primary. */
+        LOST,
+        REJOINED,
+        /** An operator ended the fence. */
+        RELEASED
+    }
+
+    /** The constant names are stored. */
+    public enum Mark {
+        /** Quorate enabled {@code offline_mode}, and disables it when the server rejoins. */
+        OFFLINE_MODE,
+        /** Automatic rejoin was refused or failed, and is not tried again. */
+        REJOIN_REFUSED,
+        /** Derived from the timeline of the first release and not confirmed since. */
+        MIGRATED
+    }
+
+    /** A requested change of status. The constant names are stored. */
+    public enum Event {
+        FENCE,
+        FENCED,
+        OFFLINE_MODE,
+        REPOINT_PENDING,
+        LOST,
+        REJOIN_REFUSED,
+        REJOINED,
+        RELEASED
+    }
+
+    public ServerStatus {
+        marks = Collections.unmodifiableSortedSet(new TreeSet<>(marks));
+    }
+
+    /** The first status of a server in this recovery. */
+    public static ServerStatus in(
+            RecoveryRecord recovery, InstanceKey key, InstanceKey primary, State state, Instant at) {
+        InstanceKey failed = recovery.failure().key();
+        Role ofFailed = recovery.kind() == RecoveryKind.CO_PRIMARY ? Role.CO_PRIMARY : Role.PRIMARY;
+        Role ofOther = state == State.FENCE_PENDING ? Role.CANDIDATE : Role.REPLICA;
+        return new ServerStatus(
+                key,
+                recovery.id(),
+                recovery.uid(),
+                failed,
+                primary,
+                key.equals(failed) ? ofFailed : ofOther,
+                state,
+                at,
+                new TreeSet<>());
+    }
+
+    /** Whether the server must be kept read-only. */
+    public boolean isFenced() {
+        return state == State.FENCE_PENDING || state == State.FENCED;
+    }
+
+    /** Whether the server has neither rejoined nor been released. */
+    public boolean isOpen() {
+        return state != State.REJOINED && state != State.RELEASED;
+    }
+
+    public boolean has(Mark mark) {
+        return marks.contains(mark);
+    }
+
+    public ServerStatus with(State next, Instant at) {
+        return new ServerStatus(key, recoveryId, recoveryUid, failed, primary, role, next, at, marks);
+    }
+
+    public ServerStatus with(Mark mark, boolean isSet) {
+        SortedSet<Mark> next = new TreeSet<>(marks);
+        if (isSet) {
+            next.add(mark);
+        } else {
+            next.remove(mark);
+        }
+        return new ServerStatus(key, recoveryId, recoveryUid, failed, primary, role, state, since, next);
+    }
+
+    public ServerStatus withPrimary(InstanceKey next) {
+        return new ServerStatus(key, recoveryId, recoveryUid, failed, next, role, state, since, marks);
+    }
+}

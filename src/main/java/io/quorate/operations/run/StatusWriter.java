@@ -1,0 +1,60 @@
+package io.quorate.operations.run;
+
+import io.quorate.log.ReplicatedLog;
+import io.quorate.model.Downtime;
+import io.quorate.model.InstanceKey;
+import io.quorate.model.ServerStatus;
+import io.quorate.statemachine.Change;
+import io.quorate.statemachine.Formats;
+import io.quorate.statemachine.NoteChange;
+import io.quorate.statemachine.Outcome;
+import io.quorate.statemachine.RecoveryChange.SetServerStatus;
+import io.quorate.statemachine.StatusMigration;
+import java.time.Duration;
+import java.time.InstantSource;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.Executor;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Supplier;
+
+/** Commits changes of {@link ServerStatus}, in a format that every Raft member supports. */
+public record StatusWriter(ReplicatedLog log, InstantSource clock) {
+
+    private static final Duration RETRY_DELAY = Duration.ofMillis(200);
+    private static final int ATTEMPTS = 25;
+
+    /** The change to propose; the message is for the timeline and may be empty. */
+    public Change change(String uid, InstanceKey key, ServerStatus.Event event, String message) {
+        SetServerStatus change = new SetServerStatus(uid, key, event, clock.instant(), message);
+        boolean isMigrated = log.state().recoveries().statuses().isPresent();
+        return isMigrated || log.supports(Formats.V2) ? change : StatusMigration.asSteps(change);
+    }
+
+    /** Proposes the change, with retries for a few seconds while this node is the leader. Fails if it is not committed. */
+    public CompletionStage<Outcome> commit(String uid, InstanceKey key, ServerStatus.Event event, String message) {
+        return commit(() -> change(uid, key, event, message), Tenure.now(log), ATTEMPTS);
+    }
+
+    /** Changes an existing status. A server that rejoins or is released also loses the downtime that its recovery set. */
+    public CompletionStage<Outcome> commit(ServerStatus status, ServerStatus.Event event, String message) {
+        Downtime downtime = log.state().notes().downtimes().get(status.key());
+        boolean isBack = event == ServerStatus.Event.REJOINED || event == ServerStatus.Event.RELEASED;
+        // The downtime goes first: if the leader dies in between, the open status makes the next leader repeat both.
+        CompletionStage<Outcome> first = isBack && downtime != null && downtime.isLostInRecovery()
+                ? log.propose(new NoteChange.EndDowntime(status.key()))
+                : CompletableFuture.completedFuture(Outcome.done());
+        return first.thenCompose(ended -> commit(status.recoveryUid(), status.key(), event, message));
+    }
+
+    private CompletionStage<Outcome> commit(Supplier<Change> change, Tenure tenure, int attempts) {
+        return log.propose(change.get()).exceptionallyCompose(failure -> {
+            if (attempts == 1 || (tenure.objection().isPresent() && !tenure.isInDoubt())) {
+                return CompletableFuture.failedFuture(failure);
+            }
+            Executor later = CompletableFuture.delayedExecutor(RETRY_DELAY.toMillis(), TimeUnit.MILLISECONDS);
+            return CompletableFuture.supplyAsync(() -> commit(change, tenure, attempts - 1), later)
+                    .thenCompose(next -> next);
+        });
+    }
+}

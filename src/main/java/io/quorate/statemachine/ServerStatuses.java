@@ -1,0 +1,210 @@
+package io.quorate.statemachine;
+
+import io.quorate.model.InstanceKey;
+import io.quorate.model.RecoveryKind;
+import io.quorate.model.RecoveryRecord;
+import io.quorate.model.ServerStatus;
+import io.quorate.model.ServerStatus.Event;
+import io.quorate.model.ServerStatus.Mark;
+import io.quorate.model.ServerStatus.State;
+import java.time.Instant;
+import java.util.Collection;
+import java.util.Optional;
+import java.util.Set;
+import java.util.SortedMap;
+import org.pcollections.TreePMap;
+
+/**
+ * The {@link ServerStatus} of each server that has one, and the allowed transitions. The entries that a failover commits
+ * anyway (its intent to promote, its publication, its result) carry the status, so fencing costs no extra commit.
+ */
+public record ServerStatuses(SortedMap<InstanceKey, ServerStatus> byKey) {
+
+    public static final ServerStatuses EMPTY = new ServerStatuses(TreePMap.empty());
+
+    public ServerStatuses {
+        byKey = Persistent.map(byKey);
+    }
+
+    public Optional<ServerStatus> of(InstanceKey key) {
+        return Optional.ofNullable(byKey.get(key));
+    }
+
+    public Collection<ServerStatus> all() {
+        return byKey.values();
+    }
+
+    /** The status of the server, if it is fenced. */
+    public Optional<ServerStatus> fenceOf(InstanceKey key) {
+        return of(key).filter(ServerStatus::isFenced);
+    }
+
+    public boolean isFenced(InstanceKey key) {
+        return fenceOf(key).isPresent();
+    }
+
+    /** The recovery is about to promote the candidate, which therefore must not be fenced. */
+    ServerStatuses promoting(RecoveryRecord recovery, InstanceKey candidate) {
+        if (!recovery.kind().replacesHead()) {
+            return this;
+        }
+        return fences(recovery) && !isFenced(recovery.failure().key())
+                ? minus(candidate).plus(ofFailed(recovery, candidate, State.REPLACING))
+                : minus(candidate);
+    }
+
+    /** The recovery has published its candidate as the primary. */
+    ServerStatuses published(RecoveryRecord recovery) {
+        return of(recovery.failure().key())
+                .filter(status -> fences(recovery) && hasCandidate(status))
+                .map(status -> promoted(recovery, status.primary()))
+                .orElse(this);
+    }
+
+    /** The recovery has ended. A rollback leaves {@link State#REPLACING} until the leader has seen both servers. */
+    ServerStatuses resolved(RecoveryRecord recovery) {
+        Optional<InstanceKey> successor = recovery.successor();
+        if (!recovery.kind().replacesHead() || successor.isEmpty()) {
+            return this;
+        }
+        ServerStatuses next = promoted(recovery, successor.get());
+        for (InstanceKey lost : recovery.result().orElseThrow().lostReplicas()) {
+            if (!next.isFenced(lost) && next.setBy(recovery.uid(), lost).isEmpty()) {
+                next = next.plus(ServerStatus.in(recovery, lost, successor.get(), State.LOST, timeOf(recovery)));
+            }
+        }
+        return next;
+    }
+
+    private ServerStatuses promoted(RecoveryRecord recovery, InstanceKey successor) {
+        InstanceKey failed = recovery.failure().key();
+        boolean isRecorded = setBy(recovery.uid(), failed)
+                .filter(status -> status.state() != State.REPLACING)
+                .isPresent();
+        State state = fences(recovery) ? State.FENCE_PENDING : State.LOST;
+        return (isRecorded ? this : plus(ofFailed(recovery, successor, state)))
+                .minus(successor)
+                .following(failed, successor);
+    }
+
+    private ServerStatus ofFailed(RecoveryRecord recovery, InstanceKey primary, State state) {
+        InstanceKey failed = recovery.failure().key();
+        boolean isOffline = of(failed)
+                .filter(status -> status.isOpen() && status.has(Mark.OFFLINE_MODE))
+                .isPresent();
+        return ServerStatus.in(recovery, failed, primary, state, timeOf(recovery))
+                .with(Mark.OFFLINE_MODE, isOffline);
+    }
+
+    /** The primary role has moved. If it moved on from a candidate, that candidate had been promoted. */
+    ServerStatuses following(InstanceKey from, InstanceKey to) {
+        ServerStatuses next = this;
+        for (ServerStatus status : all()) {
+            if (status.primary().equals(from) && !isFenced(to)) {
+                boolean wasReplaced = hasCandidate(status) && !status.key().equals(to);
+                next = next.plus(status.withPrimary(to)
+                        .with(wasReplaced ? State.FENCE_PENDING : status.state(), status.since()));
+            }
+        }
+        return next;
+    }
+
+    /**
+     * Applies an event. Empty if the event is outdated: a later recovery has set the status, or the server has rejoined or
+     * was released.
+     *
+     * @param recovery the recovery with this uid; empty once it has been purged
+     */
+    Optional<ServerStatuses> after(
+            String uid, Optional<RecoveryRecord> recovery, InstanceKey key, Event event, Instant at) {
+        return setBy(uid, key)
+                .or(() -> recovery.flatMap(known -> first(known, key, event, at)))
+                .filter(ServerStatus::isOpen)
+                .filter(status -> !status.isFenced() || (event != Event.LOST && event != Event.REPOINT_PENDING))
+                .map(status -> plus(changed(status, event, at).with(Mark.MIGRATED, false)));
+    }
+
+    private Optional<ServerStatus> first(RecoveryRecord recovery, InstanceKey key, Event event, Instant at) {
+        if (of(key).filter(status -> status.recoveryId() > recovery.id() || status.isFenced())
+                .isPresent()) {
+            return Optional.empty();
+        }
+        InstanceKey failed = recovery.failure().key();
+        InstanceKey primary = setBy(recovery.uid(), failed)
+                .filter(status -> status.state() != State.REPLACING)
+                .map(ServerStatus::primary)
+                .orElse(failed);
+        return switch (event) {
+            case FENCE ->
+                Optional.of(ServerStatus.in(recovery, key, primary, State.FENCE_PENDING, at))
+                        .filter(status -> recovery.isRunning());
+            case OFFLINE_MODE ->
+                Optional.of(ServerStatus.in(
+                        recovery,
+                        key,
+                        of(key).filter(ServerStatuses::hasCandidate)
+                                .map(ServerStatus::primary)
+                                .orElse(key),
+                        State.REPLACING,
+                        at));
+            case REPOINT_PENDING, LOST -> Optional.of(ServerStatus.in(recovery, key, primary, State.LOST, at));
+            case FENCED, REJOIN_REFUSED, REJOINED, RELEASED -> Optional.empty();
+        };
+    }
+
+    private static ServerStatus changed(ServerStatus status, Event event, Instant at) {
+        return switch (event) {
+            case FENCE -> status.with(State.FENCE_PENDING, at);
+            case FENCED -> status.with(State.FENCED, at);
+            case OFFLINE_MODE -> status.with(Mark.OFFLINE_MODE, true);
+            case REPOINT_PENDING -> status.with(State.REPOINT_PENDING, at);
+            case LOST -> status.with(State.LOST, at);
+            case REJOIN_REFUSED -> status.with(Mark.REJOIN_REFUSED, true);
+            case REJOINED -> status.with(State.REJOINED, at).with(Mark.OFFLINE_MODE, false);
+            case RELEASED -> status.with(State.RELEASED, at);
+        };
+    }
+
+    /** Drops old entries, except open ones of servers that are still monitored. */
+    ServerStatuses withoutOlderThan(Instant oldest, Set<InstanceKey> known) {
+        ServerStatuses next = this;
+        for (ServerStatus status : all()) {
+            if (status.since().isBefore(oldest) && !(status.isOpen() && known.contains(status.key()))) {
+                next = next.minus(status.key());
+            }
+        }
+        return next;
+    }
+
+    /** Whether the recovery still has a replica to repoint, for which its record is needed. */
+    boolean hasPendingReplica(String uid) {
+        return all().stream()
+                .anyMatch(status -> status.state() == State.REPOINT_PENDING
+                        && status.recoveryUid().equals(uid));
+    }
+
+    Optional<ServerStatus> setBy(String uid, InstanceKey key) {
+        return of(key).filter(status -> status.recoveryUid().equals(uid));
+    }
+
+    ServerStatuses plus(ServerStatus status) {
+        return new ServerStatuses(Persistent.map(byKey).plus(status.key(), status));
+    }
+
+    ServerStatuses minus(InstanceKey key) {
+        return new ServerStatuses(Persistent.map(byKey).minus(key));
+    }
+
+    private static boolean hasCandidate(ServerStatus status) {
+        return status.state() == State.REPLACING && !status.primary().equals(status.key());
+    }
+
+    /** A planned takeover demotes the old primary to a replica instead. */
+    private static boolean fences(RecoveryRecord recovery) {
+        return recovery.kind() == RecoveryKind.PRIMARY || recovery.kind() == RecoveryKind.CO_PRIMARY;
+    }
+
+    private static Instant timeOf(RecoveryRecord recovery) {
+        return recovery.ended().orElse(recovery.startedAt());
+    }
+}

@@ -1,0 +1,145 @@
+package io.quorate.statemachine;
+
+import io.quorate.model.InstanceKey;
+import io.quorate.model.RecoveryRecord;
+import io.quorate.model.RecoveryStep;
+import io.quorate.model.ServerStatus;
+import io.quorate.model.ServerStatus.Event;
+import io.quorate.model.ServerStatus.Mark;
+import io.quorate.model.ServerStatus.State;
+import io.quorate.statemachine.RecoveryChange.RecordSteps;
+import io.quorate.statemachine.RecoveryChange.SetServerStatus;
+import java.time.Instant;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.function.UnaryOperator;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/**
+ * Converts between typed server statuses and format 1, which has only timeline messages. No other class interprets those
+ * messages. The texts below are stored data and must never be reworded.
+ *
+ * <p>While a Raft member supports only format 1, statuses are derived from the history on each read, and events are written
+ * as timeline steps. The first typed change stores the derived statuses, with the same result on every node.
+ */
+public final class StatusMigration {
+
+    private static final String HALF_PROMOTED =
+            " fell silent while it was being promoted, and may take writes: it is fenced, too";
+    private static final String OFFLINE_MODE = ": turn away all clients but administrators";
+    private static final String CAME_BACK = " came back";
+    private static final String REJOINED = " rejoined";
+    private static final String REJOIN_REFUSED = " does not rejoin by itself";
+
+    /** Written by upgraded nodes, followed by the name of an event. */
+    private static final String EVENT = " status: ";
+
+    private ServerStatuses statuses = ServerStatuses.EMPTY;
+
+    private StatusMigration() {}
+
+    /** The change in format 1, including the message that a node of the first release looks for. */
+    public static RecordSteps asSteps(SetServerStatus change) {
+        String forFirstRelease = switch (change.event()) {
+            case FENCE -> HALF_PROMOTED;
+            case REJOINED, RELEASED -> CAME_BACK;
+            case REJOIN_REFUSED -> REJOIN_REFUSED;
+            case FENCED, OFFLINE_MODE, REPOINT_PENDING, LOST -> "";
+        };
+        return new RecordSteps(
+                change.uid(),
+                Stream.of(
+                                change.key() + EVENT + change.event().name(),
+                                forFirstRelease.isEmpty() || change.message().isEmpty()
+                                        ? ""
+                                        : change.key() + forFirstRelease,
+                                change.message())
+                        .filter(message -> !message.isEmpty())
+                        .map(message -> new RecordSteps.Step(change.at(), message))
+                        .toList());
+    }
+
+    /** Replays the recoveries, oldest first. */
+    static ServerStatuses derive(List<RecoveryRecord> recoveries, List<RecoveryStep> steps) {
+        Map<String, List<RecoveryStep>> byUid =
+                steps.stream().collect(Collectors.groupingBy(RecoveryStep::recoveryUid));
+        StatusMigration migration = new StatusMigration();
+        recoveries.forEach(recovery -> migration.replay(recovery, byUid.getOrDefault(recovery.uid(), List.of())));
+        return migration.statuses;
+    }
+
+    private void replay(RecoveryRecord recovery, List<RecoveryStep> steps) {
+        if (recovery.isRunning()) {
+            recovery.undertaking()
+                    .flatMap(RecoveryRecord.Undertaking::successor)
+                    .ifPresent(candidate -> statuses = statuses.promoting(recovery, candidate));
+        }
+        statuses = statuses.resolved(recovery);
+        update(recovery, recovery.failure().key(), status -> status.with(Mark.MIGRATED, true));
+        String offline = recovery.failure().key() + OFFLINE_MODE;
+        for (RecoveryStep step : steps) {
+            String message = step.message();
+            int space = message.indexOf(' ');
+            if (message.startsWith(offline)) {
+                apply(recovery, recovery.failure().key(), Event.OFFLINE_MODE, step.at());
+                update(recovery, recovery.failure().key(), status -> status.with(Mark.MIGRATED, true));
+            } else if (space > 0) {
+                InstanceKey.parse(message.substring(0, space))
+                        .ifPresent(key -> read(recovery, key, message.substring(space), step.at()));
+            }
+        }
+    }
+
+    private void read(RecoveryRecord recovery, InstanceKey key, String text, Instant at) {
+        if (text.equals(HALF_PROMOTED)) {
+            fenceCandidate(recovery, key, at, true);
+        } else if (text.startsWith(CAME_BACK)) {
+            update(
+                    recovery,
+                    key,
+                    status -> status.isFenced() && status.has(Mark.MIGRATED)
+                            ? status.with(State.UNVERIFIED, at)
+                            : status);
+        } else if (text.startsWith(REJOINED)) {
+            apply(recovery, key, Event.REJOINED, at);
+        } else if (text.startsWith(REJOIN_REFUSED)) {
+            update(recovery, key, status -> status.with(Mark.REJOIN_REFUSED, true));
+        } else if (text.equals(EVENT + Event.FENCE.name())) {
+            fenceCandidate(recovery, key, at, false);
+            apply(recovery, key, Event.FENCE, at);
+        } else if (text.startsWith(EVENT)) {
+            Stream.of(Event.values())
+                    .filter(event -> text.equals(EVENT + event.name()))
+                    .forEach(event -> apply(recovery, key, event, at));
+        }
+    }
+
+    /** The first release stopped tracking the candidate if the recovery ended without a successor. */
+    private void fenceCandidate(RecoveryRecord recovery, InstanceKey key, Instant at, boolean isOfFirstRelease) {
+        InstanceKey primary = recovery.successor().orElse(recovery.failure().key());
+        boolean isTracked = !isOfFirstRelease
+                || recovery.isRunning()
+                || recovery.successor().isPresent();
+        boolean isNew = statuses.setBy(recovery.uid(), key)
+                .filter(status -> status.state() != State.LOST)
+                .isEmpty();
+        if (isTracked && isNew && !key.equals(primary)) {
+            statuses = statuses.plus(ServerStatus.in(recovery, key, primary, State.FENCE_PENDING, at)
+                    .with(Mark.MIGRATED, isOfFirstRelease));
+        }
+    }
+
+    private void apply(RecoveryRecord recovery, InstanceKey key, Event event, Instant at) {
+        statuses = statuses.after(recovery.uid(), Optional.of(recovery), key, event, at)
+                .orElse(statuses);
+    }
+
+    private void update(RecoveryRecord recovery, InstanceKey key, UnaryOperator<ServerStatus> change) {
+        statuses = statuses.setBy(recovery.uid(), key)
+                .map(change)
+                .map(statuses::plus)
+                .orElse(statuses);
+    }
+}
