@@ -8,7 +8,9 @@ import io.quorate.model.gtid.ErrantGtids;
 import io.quorate.model.gtid.GtidSet;
 import io.quorate.model.gtid.GtidSource;
 import io.quorate.model.gtid.Lineage;
+import java.time.Instant;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
@@ -16,27 +18,79 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.UUID;
 
-/** Fills in what a probe of one server alone cannot tell: transactions it has and its source has not. */
+/** Fills in what a probe of one server alone cannot tell: transactions it has and its source has not. Not thread-safe. */
 final class ErrantCheck {
 
-    private ErrantCheck() {}
+    /**
+     * A replica that was ahead of its source's last probe.
+     *
+     * @param executed its GTID set at {@code readBy}, which awaits a later probe of the source
+     * @param verified an earlier GTID set that such a probe has followed
+     */
+    private record Suspect(InstanceKey source, GtidSet executed, Instant readBy, Optional<GtidSet> verified) {}
+
+    private final Map<InstanceKey, Suspect> suspects = new HashMap<>();
 
     /**
-     * The instance with its errant set, as far as the last readings of the servers above it tell.
+     * The observation with its errant set, as far as the last readings of the servers above it tell.
      *
      * @param recoveries all that are remembered, takeovers included: a source that died just after its promotion was last
      *     read as a replica, and its replicas have more than that reading of what its predecessor wrote
      */
-    static Instance fill(Instance instance, Map<InstanceKey, Observation> known, List<RecoveryRecord> recoveries) {
-        Optional<Instance> source = instance.above().map(known::get).flatMap(Observation::instance);
-        Optional<GtidSet> own = instance.gtid().executed();
-        Optional<GtidSet> theirs = source.flatMap(s -> s.gtid().executed());
+    Observation fill(Observation probe, Map<InstanceKey, Observation> known, List<RecoveryRecord> recoveries) {
+        Optional<Suspect> before = Optional.ofNullable(suspects.remove(probe.key()));
+        Optional<Observation> source = probe.instance().flatMap(Instance::above).map(known::get);
+        Optional<GtidSet> own = executed(probe);
+        Optional<GtidSet> theirs = source.flatMap(ErrantCheck::executed);
         if (own.isEmpty() || theirs.isEmpty()) {
-            return instance;
+            return probe;
         }
-        return ErrantGtids.of(own.get(), theirs.get(), lineage(instance, known, recoveries))
-                .map(errant -> instance.withGtid(instance.gtid().withErrant(errant)))
-                .orElse(instance);
+        Instance instance = probe.instance().orElseThrow();
+        Lineage lineage = lineage(instance, known, recoveries);
+        Optional<GtidSet> errant = ErrantGtids.of(own.get(), theirs.get(), lineage);
+        if (errant.filter(set -> !set.isEmpty()).isPresent()) {
+            Suspect suspect = advance(before, probe, source.orElseThrow());
+            suspects.put(probe.key(), suspect);
+            errant = ErrantGtids.confirmed(
+                    own.get(), theirs.get(), lineage, localWriters(instance, known, recoveries), suspect.verified());
+        }
+        return errant.map(set -> probe.with(instance.withGtid(instance.gtid().withErrant(set))))
+                .orElse(probe);
+    }
+
+    private static Optional<GtidSet> executed(Observation observation) {
+        return observation.instance().flatMap(instance -> instance.gtid().executed());
+    }
+
+    private static Suspect advance(Optional<Suspect> before, Observation probe, Observation source) {
+        Optional<Suspect> waiting = before.filter(suspect -> suspect.source().equals(source.key()));
+        if (waiting.isPresent()
+                && source.lastSeen().filter(waiting.get().readBy()::isBefore).isEmpty()) {
+            return waiting.get();
+        }
+        return new Suspect(
+                source.key(),
+                executed(probe).orElseThrow(),
+                probe.lastChecked().orElse(Instant.MAX),
+                waiting.map(Suspect::executed));
+    }
+
+    /** The replica itself and the primaries that its source has replaced. */
+    private static Lineage localWriters(
+            Instance replica, Map<InstanceKey, Observation> known, List<RecoveryRecord> recoveries) {
+        List<Instance> writers = new ArrayList<>(List.of(replica));
+        for (RecoveryRecord recovery : recoveries) {
+            if (recovery.kind().replacesHead() && recovery.successor().equals(replica.above())) {
+                Optional.ofNullable(known.get(recovery.failure().key()))
+                        .flatMap(Observation::instance)
+                        .ifPresent(writers::add);
+            }
+        }
+        return Lineage.none()
+                .withUuids(writers.stream()
+                        .flatMap(w -> GtidSource.parseUuid(w.serverUuid()).stream())
+                        .toList())
+                .withServerIds(writers.stream().map(Instance::serverId).toList());
     }
 
     private static Lineage lineage(
@@ -50,6 +104,7 @@ final class ErrantCheck {
             Optional<Instance> ancestor = seen.flatMap(Observation::instance);
             ancestor.ifPresent(a -> {
                 GtidSource.parseUuid(a.serverUuid()).ifPresent(uuids::add);
+                a.group().flatMap(g -> GtidSource.parseUuid(g.groupName())).ifPresent(uuids::add);
                 serverIds.add(a.serverId());
             });
             at = ancestor.flatMap(Instance::above).or(() -> seen.flatMap(s -> Promotions.replacedBy(s, recoveries)));

@@ -109,6 +109,7 @@ public final class Supervisors extends AbstractBehavior<Supervisors.Command> {
     private final InstantSource clock;
     private Inheritance inheritance;
     private final Seats seats;
+    private final ErrantCheck errantCheck = new ErrantCheck();
     private Set<InstanceKey> watched = Set.of();
 
     /** What the supervisors were told of last. */
@@ -227,10 +228,7 @@ public final class Supervisors extends AbstractBehavior<Supervisors.Command> {
     }
 
     private Observation withErrant(Observation observation, List<RecoveryRecord> recoveries) {
-        return observation
-                .instance()
-                .map(instance -> observation.with(ErrantCheck.fill(instance, seats.observations(), recoveries)))
-                .orElse(observation);
+        return errantCheck.fill(observation, seats.observations(), recoveries);
     }
 
     // ---- what somebody asks for

@@ -22,6 +22,7 @@ class ErrantCheckTest {
 
     private static final InstanceKey DB3 = Topologies.key("db3");
 
+    private final ErrantCheck check = new ErrantCheck();
     private final FakeLog log = new FakeLog();
     private final PastRecoveries past = new PastRecoveries(log);
 
@@ -30,7 +31,9 @@ class ErrantCheckTest {
         Topology topology = Topologies.parse(drawn);
         Map<InstanceKey, Observation> known = topology.members().stream()
                 .collect(Collectors.toMap(Member::key, member -> Promotions.heeded(member.observation(), recoveries)));
-        return ErrantCheck.fill(topology.member(DB3).flatMap(Member::instance).orElseThrow(), known, recoveries)
+        return check.fill(topology.member(DB3).orElseThrow().observation(), known, recoveries)
+                .instance()
+                .orElseThrow()
                 .gtid()
                 .errant()
                 .map(set -> named(set, topology))
@@ -95,5 +98,35 @@ class ErrantCheckTest {
                 db2 timeout seen=0s gtid=db1:1-1000
                 + db3 gtid=db1:1-1300,db2:1-7
                 """)).isEqualTo("db1:1001-1300");
+    }
+
+    @Test
+    void transactionsUnderAClusterUuidAreNotErrantWhileTheSourceProbeIsOlder() {
+        assertThat(errant("""
+                db1 seen=3s gtid=db9:1-1000
+                + db3 seen=1s gtid=db9:1-1300,db3:1-2
+                + db9
+                """)).isEqualTo("db3:1-2");
+        assertThat(errant("""
+                db1 seen=0s gtid=db9:1-1400
+                + db3 seen=0s gtid=db9:1-1400,db3:1-2
+                + db9
+                """)).isEqualTo("db3:1-2");
+    }
+
+    @Test
+    void transactionsUnderAClusterUuidAreErrantOnceALaterSourceProbeLacksThem() {
+        assertThat(errant("""
+                db1 seen=4s gtid=db9:1-1000
+                + db3 seen=3s gtid=db9:1-1100,db9:9000-9001
+                + db9
+                """)).isEmpty();
+        for (int probe = 0; probe < 2; probe++) {
+            assertThat(errant("""
+                    db1 seen=2s gtid=db9:1-1200
+                    + db3 seen=1s gtid=db9:1-1300,db9:9000-9001
+                    + db9
+                    """)).isEqualTo("db9:9000-9001");
+        }
     }
 }

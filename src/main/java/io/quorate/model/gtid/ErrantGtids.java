@@ -33,6 +33,27 @@ public final class ErrantGtids {
         return own.fold(oracle -> ofOracle(oracle, source, lineage), mariaDb -> ofMariaDb(mariaDb, source, lineage));
     }
 
+    /**
+     * As {@link #of}, but allows for writers outside the lineage whose transactions arrive through the source: a Galera
+     * or Group Replication cluster, or another channel. A transaction of such a writer may only be newer than the source's
+     * probe, so it counts only if it is in {@code earlier}.
+     *
+     * @param local writers that cannot reach the replica through the source, such as the replica itself
+     * @param earlier what the replica is known to have executed before the source's probe began
+     */
+    public static Optional<GtidSet> confirmed(
+            GtidSet own, GtidSet source, Lineage lineage, Lineage local, Optional<GtidSet> earlier) {
+        Lineage upstream = source.fold(
+                oracle -> lineage.withUuids(oracle.without(local.uuids()).sourceUuids()),
+                mariaDb -> lineage.withServerIds(mariaDb.heads().stream()
+                        .map(MariaDbGtid::server)
+                        .filter(id -> !local.serverIds().contains(id))
+                        .toList()));
+        Optional<GtidSet> proven = earlier.filter(own::contains).flatMap(set -> of(set, source, lineage));
+        return of(own, source, upstream)
+                .map(certain -> proven.map(certain::union).orElse(certain));
+    }
+
     private static Optional<GtidSet> ofOracle(OracleGtidSet own, GtidSet source, Lineage lineage) {
         return source instanceof OracleGtidSet
                 ? Optional.of(own.without(lineage.uuids()).subtract(source))

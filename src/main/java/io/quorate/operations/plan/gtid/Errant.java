@@ -66,7 +66,12 @@ public record Errant(Instance instance, OracleGtidSet errant) {
         Optional<GtidSet> theirs = source.gtid().executed();
         Optional<OracleGtidSet> errant = own.isEmpty() || theirs.isEmpty()
                 ? Optional.empty()
-                : ErrantGtids.of(own.get(), theirs.get(), lineage(topology, instance))
+                : ErrantGtids.confirmed(
+                                own.get(),
+                                theirs.get(),
+                                lineage(topology, instance),
+                                members(topology),
+                                instance.gtid().errant())
                         .flatMap(set -> set.fold(Optional::of, mariaDb -> Optional.empty()));
         if (errant.isEmpty()) {
             return Checked.refused(
@@ -99,6 +104,14 @@ public record Errant(Instance instance, OracleGtidSet errant) {
         }
         instance.group().flatMap(g -> GtidSource.parseUuid(g.groupName())).ifPresent(uuids::add);
         return Lineage.none().withUuids(uuids);
+    }
+
+    private static Lineage members(Topology topology) {
+        return Lineage.none()
+                .withUuids(topology.members().stream()
+                        .flatMap(member -> member.instance().stream())
+                        .flatMap(instance -> GtidSource.parseUuid(instance.serverUuid()).stream())
+                        .toList());
     }
 
     InstanceKey key() {
