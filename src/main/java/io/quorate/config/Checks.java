@@ -12,6 +12,7 @@ final class Checks {
             DatabaseChecks::check,
             TimeChecks::check,
             RecoveryChecks::check,
+            PublishingChecks::check,
             AddressChecks::check,
             NodeChecks::check,
             HttpChecks::check,

@@ -4,24 +4,26 @@ import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.node.MissingNode;
+import java.io.ByteArrayOutputStream;
 import java.io.IOException;
-import java.net.ConnectException;
+import java.io.InputStream;
+import java.io.OutputStream;
+import java.net.HttpURLConnection;
 import java.net.URI;
-import java.net.http.HttpClient;
-import java.net.http.HttpClient.Redirect;
-import java.net.http.HttpClient.Version;
-import java.net.http.HttpRequest;
-import java.net.http.HttpResponse;
+import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.Map;
 import java.util.Optional;
-import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.ExecutionException;
-import java.util.concurrent.TimeUnit;
-import java.util.concurrent.TimeoutException;
+import javax.net.ssl.HttpsURLConnection;
 import javax.net.ssl.SSLContext;
+import javax.net.ssl.SSLSocketFactory;
 
-/** JSON over HTTP, for stores that speak it. Blocks, a few seconds at most. */
+/**
+ * JSON over HTTP, for stores that speak it. Blocks, a few seconds at most.
+ *
+ * <p>Uses {@link HttpURLConnection}: etcd ends error responses with HTTP trailers, which JDK 17's {@code HttpClient} cannot
+ * parse, so an expired token would look like a network failure.
+ */
 public final class HttpStoreClient {
 
     private static final Duration LIMIT = Duration.ofSeconds(5);
@@ -48,16 +50,11 @@ public final class HttpStoreClient {
         }
     }
 
-    private final HttpClient client;
+    private final Optional<SSLSocketFactory> sockets;
 
     /** @param tls who is trusted and what is shown; empty: as the JDK does */
     public HttpStoreClient(Optional<SSLContext> tls) {
-        HttpClient.Builder builder = HttpClient.newBuilder()
-                .version(Version.HTTP_1_1)
-                .followRedirects(Redirect.NEVER)
-                .connectTimeout(LIMIT);
-        tls.ifPresent(builder::sslContext);
-        this.client = builder.build();
+        this.sockets = tls.map(SSLContext::getSocketFactory);
     }
 
     /**
@@ -68,43 +65,57 @@ public final class HttpStoreClient {
      */
     public Answer send(String method, URI uri, Map<String, String> headers, Optional<JsonNode> body)
             throws StoreException {
-        HttpRequest.Builder request = HttpRequest.newBuilder(uri).timeout(LIMIT);
-        headers.forEach(request::setHeader);
-        body.ifPresent(json -> request.setHeader("Content-Type", "application/json"));
-        request.method(
-                method,
-                body.map(json -> HttpRequest.BodyPublishers.ofString(json.toString()))
-                        .orElseGet(HttpRequest.BodyPublishers::noBody));
         try {
-            HttpResponse<String> response = answer(request.build());
-            return new Answer(response.statusCode(), parsed(response.body()), response.body());
+            HttpURLConnection connection = open(method, uri, headers);
+            if (body.isPresent()) {
+                connection.setRequestProperty("Content-Type", "application/json");
+                connection.setDoOutput(true);
+                try (OutputStream out = connection.getOutputStream()) {
+                    out.write(JSON.writeValueAsBytes(body.get()));
+                }
+            }
+            int status = connection.getResponseCode();
+            try (InputStream in = status < 400 ? connection.getInputStream() : connection.getErrorStream()) {
+                String text = in == null ? "" : read(in);
+                return new Answer(status, parsed(text), text);
+            }
         } catch (IOException e) {
-            throw new StoreException(uri.getAuthority() + " does not answer: " + reason(e), e);
-        } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
-            throw new StoreException("interrupted while " + uri.getAuthority() + " was asked", e);
+            String reason = e.getMessage() == null ? e.getClass().getSimpleName() : e.getMessage();
+            throw new StoreException(uri.getAuthority() + " does not answer: " + reason, e);
         }
     }
 
-    /** The request's own limit ends with the head of the answer in older JDKs; the body may never come. */
-    private HttpResponse<String> answer(HttpRequest request) throws IOException, InterruptedException {
-        CompletableFuture<HttpResponse<String>> sent = client.sendAsync(request, HttpResponse.BodyHandlers.ofString());
+    private HttpURLConnection open(String method, URI uri, Map<String, String> headers)
+            throws IOException, StoreException {
+        HttpURLConnection connection = (HttpURLConnection) uri.toURL().openConnection();
+        if (connection instanceof HttpsURLConnection https) {
+            sockets.ifPresent(https::setSSLSocketFactory);
+        }
+        connection.setRequestMethod(method);
+        connection.setInstanceFollowRedirects(false);
+        connection.setConnectTimeout((int) LIMIT.toMillis());
+        connection.setReadTimeout((int) LIMIT.toMillis());
+        connection.setRequestProperty("Accept", "application/json");
         try {
-            return sent.get(2 * LIMIT.toMillis(), TimeUnit.MILLISECONDS);
-        } catch (TimeoutException e) {
-            sent.cancel(true);
-            throw new IOException("the answer has not ended within " + 2 * LIMIT.toSeconds() + " s", e);
-        } catch (ExecutionException e) {
-            throw e.getCause() instanceof IOException cause ? cause : new IOException(e.getCause());
+            headers.forEach(connection::setRequestProperty);
+        } catch (IllegalArgumentException quotesTheToken) {
+            throw new StoreException("the token for " + uri.getAuthority() + " contains a line break; remove it");
         }
+        return connection;
     }
 
-    private static String reason(IOException failure) {
-        // The JDK leaves out what the operating system said.
-        String otherwise = failure instanceof ConnectException
-                ? "nobody listens there, or it cannot be reached"
-                : failure.getClass().getSimpleName();
-        return failure.getMessage() == null ? otherwise : failure.getMessage();
+    /** The read timeout applies to each read, so a body that trickles in needs a deadline of its own. */
+    private static String read(InputStream in) throws IOException {
+        long deadline = System.nanoTime() + 2 * LIMIT.toNanos();
+        ByteArrayOutputStream body = new ByteArrayOutputStream();
+        byte[] buffer = new byte[4096];
+        for (int count = in.read(buffer); count >= 0; count = in.read(buffer)) {
+            if (System.nanoTime() - deadline > 0) {
+                throw new IOException("the response did not end within " + 2 * LIMIT.toSeconds() + " s");
+            }
+            body.write(buffer, 0, count);
+        }
+        return body.toString(StandardCharsets.UTF_8);
     }
 
     private static JsonNode parsed(String text) {

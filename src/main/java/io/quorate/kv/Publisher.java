@@ -4,6 +4,7 @@ import java.time.Duration;
 import java.time.InstantSource;
 import java.util.Collection;
 import java.util.List;
+import java.util.stream.Stream;
 
 /**
  * Writes publications into stores, in the background and into each store independently: one that is down holds up no other
@@ -22,18 +23,28 @@ public final class Publisher implements AutoCloseable {
     }
 
     private final List<StoreQueue> queues;
+    private final List<FanOut> fanOuts;
 
-    private Publisher(List<StoreQueue> queues) {
+    private Publisher(List<StoreQueue> queues, List<FanOut> fanOuts) {
+        this.fanOuts = fanOuts;
         this.queues = queues;
     }
 
     /** @param stores in the order in which they are to be begun with; closed with the publisher */
     public static Publisher start(List<KeyValueStore> stores, Listener listener, InstantSource clock) {
-        List<StoreQueue> queues = stores.stream()
+        List<FanOut> fanOuts = stores.stream()
+                .flatMap(store -> store.catalog().stream()
+                        .map(catalog -> new FanOut(store.name() + " catalog", catalog, listener, clock)))
+                .toList();
+        List<StoreQueue> queues = Stream.concat(stores.stream(), fanOuts.stream())
                 .map(store -> new StoreQueue(store, listener, clock))
                 .toList();
         queues.forEach(StoreQueue::start);
-        return new Publisher(queues);
+        return new Publisher(queues, fanOuts);
+    }
+
+    private List<StoreQueue> discoveredQueues() {
+        return fanOuts.stream().flatMap(fanOut -> fanOut.queues().stream()).toList();
     }
 
     /** Whether there is no store to be written to. */
@@ -51,6 +62,7 @@ public final class Publisher implements AutoCloseable {
     /** Forgets what was not written yet: somebody else sees to it now. */
     public void drop() {
         queues.forEach(StoreQueue::drop);
+        discoveredQueues().forEach(StoreQueue::drop);
     }
 
     /** Waits until all was written, at most so long; false when something is still to be written then. */
@@ -69,12 +81,18 @@ public final class Publisher implements AutoCloseable {
         for (StoreQueue queue : queues) {
             isWritten &= queue.awaitEmpty(deadline, isPatient);
         }
+        // Listed only now: the queues above create and fill them.
+        for (StoreQueue queue : discoveredQueues()) {
+            isWritten &= queue.awaitEmpty(deadline, isPatient);
+        }
         return isWritten;
     }
 
     /** A line for each store. */
     public List<StoreHealth> health() {
-        return queues.stream().map(StoreQueue::health).toList();
+        return Stream.concat(queues.stream(), discoveredQueues().stream())
+                .map(StoreQueue::health)
+                .toList();
     }
 
     @Override

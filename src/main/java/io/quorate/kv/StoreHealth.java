@@ -8,8 +8,8 @@ import java.util.Optional;
  *
  * @param pending publications that are still to be written
  * @param lastWritten when it last took one, or had it already; empty when it never did
- * @param failingSince since when it has taken none; empty when the last attempt went well, or there was none
- * @param error what it said last; empty when the last attempt went well
+ * @param failingSince since when a publication has been awaiting a retry; empty when none is
+ * @param error what it said last; empty when no publication awaits a retry
  */
 public record StoreHealth(
         String store,

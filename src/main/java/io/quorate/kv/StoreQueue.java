@@ -3,14 +3,18 @@ package io.quorate.kv;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;
+import java.util.Comparator;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
  * What is still to be written into one store, the newest for each base key, and the thread that does it. What fails is
- * tried again, with longer and longer pauses, until it succeeds, is replaced by something newer, or is dropped.
+ * tried again, with longer and longer pauses, until it succeeds, is replaced by something newer, or is dropped. First
+ * attempts precede retries, newest first, so that a failover does not wait behind a periodic refresh or a refused key.
  */
 final class StoreQueue implements AutoCloseable {
 
@@ -25,9 +29,11 @@ final class StoreQueue implements AutoCloseable {
     /** Guarded by this, as all below. */
     private final Map<String, Publication> pending = new LinkedHashMap<>();
 
+    /** Base keys of the pending publications that have failed at least once. */
+    private final Set<String> retries = new HashSet<>();
+
     private @Nullable Publication inHand;
     private boolean isClosed;
-    private boolean isNewsWaiting;
     /** Somebody has waited for it in vain, and nothing was written since. */
     private boolean isOverdue;
 
@@ -51,17 +57,18 @@ final class StoreQueue implements AutoCloseable {
     /** To be written, unless something newer is waiting. What is new does not wait for a pause to end. */
     synchronized void offer(Publication publication) {
         Publication waiting = pending.get(publication.base());
-        if (waiting != null && waiting.stamp().isNewerThan(publication.stamp())) {
+        if (waiting != null && (waiting.equals(publication) || waiting.stamp().isNewerThan(publication.stamp()))) {
             return;
         }
         pending.put(publication.base(), publication);
-        isNewsWaiting = true;
+        retries.remove(publication.base());
         notifyAll();
     }
 
     /** Forgets what is waiting; what is being written may still be. */
     synchronized void drop() {
         pending.clear();
+        retries.clear();
         failingSince = Optional.empty();
         error = Optional.empty();
         pause = FIRST_PAUSE;
@@ -115,8 +122,10 @@ final class StoreQueue implements AutoCloseable {
         if (isClosed) {
             return Optional.empty();
         }
-        isNewsWaiting = false;
-        Publication first = pending.values().iterator().next();
+        Publication first = pending.values().stream()
+                .filter(publication -> !retries.contains(publication.base()))
+                .max(Comparator.comparingLong(publication -> publication.stamp().revision()))
+                .orElseGet(() -> pending.values().iterator().next());
         inHand = first;
         return Optional.of(first);
     }
@@ -148,8 +157,11 @@ final class StoreQueue implements AutoCloseable {
         pause = FIRST_PAUSE;
         isOverdue = false;
         lastWritten = Optional.of(clock.instant());
-        failingSince = Optional.empty();
-        error = Optional.empty();
+        retries.remove(publication.base());
+        if (retries.isEmpty()) {
+            failingSince = Optional.empty();
+            error = Optional.empty();
+        }
         notifyAll();
     }
 
@@ -157,6 +169,7 @@ final class StoreQueue implements AutoCloseable {
     private synchronized boolean failed(Publication publication, String reason) {
         if (pending.remove(publication.base(), publication)) {
             pending.put(publication.base(), publication);
+            retries.add(publication.base());
         }
         inHand = null;
         boolean isFirst = failingSince.isEmpty();
@@ -170,7 +183,7 @@ final class StoreQueue implements AutoCloseable {
         long until = System.nanoTime() + pause.toNanos();
         long left = pause.toMillis();
         pause = pause.multipliedBy(2).compareTo(LONGEST_PAUSE) > 0 ? LONGEST_PAUSE : pause.multipliedBy(2);
-        while (!isClosed && !isNewsWaiting && left > 0) {
+        while (!isClosed && pending.size() == retries.size() && left > 0) {
             wait(left);
             left = (until - System.nanoTime()) / 1_000_000;
         }

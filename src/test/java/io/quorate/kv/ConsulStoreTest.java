@@ -2,12 +2,18 @@ package io.quorate.kv;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.assertj.core.api.Assertions.tuple;
 
 import io.quorate.kv.consul.ConsulSettings;
 import io.quorate.kv.consul.ConsulStore;
 import io.quorate.model.Secret;
 import java.io.IOException;
+import java.time.Duration;
+import java.time.InstantSource;
+import java.util.List;
 import java.util.Optional;
+import java.util.stream.IntStream;
+import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -73,8 +79,9 @@ class ConsulStoreTest extends StoreContract {
 
     @Test
     void everyDataCenterIsWrittenTo() throws Exception {
-        try (KeyValueStore store = connect("geheim", true)) {
-            store.write(of("mysql/master/orders", "db1", 5));
+        try (Publisher publisher = crossDataCenterPublisher()) {
+            publisher.publish(List.of(of("mysql/master/orders", "db1", 5)));
+            assertThat(publisher.awaitWritten(Duration.ofSeconds(60))).isTrue();
         }
         assertThat(consul.value("dc1", "mysql/master/orders")).contains("db1:3306");
         assertThat(consul.value("dc2", "mysql/master/orders")).contains("db1:3306");
@@ -82,20 +89,45 @@ class ConsulStoreTest extends StoreContract {
     }
 
     @Test
-    void aDataCenterThatFailsHoldsUpNoOther() throws Exception {
+    void aFailingDataCenterHasItsOwnBacklog() throws Exception {
         consul.breakDown("dc2");
-        try (KeyValueStore store = connect("geheim", true)) {
-            assertThatThrownBy(() -> store.write(of("mysql/master/orders", "db1", 5)))
-                    .isInstanceOf(StoreException.class)
-                    .hasMessageContaining("data center dc2")
-                    .hasMessageContaining("No path to datacenter");
-            assertThat(consul.value("dc1", "mysql/master/orders")).contains("db1:3306");
-            assertThat(consul.value("dc3", "mysql/master/orders")).contains("db1:3306");
+        List<Publication> clusters = IntStream.rangeClosed(1, 20)
+                .mapToObj(i -> of("mysql/master/c" + i, "db1", i))
+                .toList();
+        try (Publisher publisher = crossDataCenterPublisher()) {
+            publisher.publish(clusters);
+
+            Awaitility.await()
+                    .atMost(Duration.ofSeconds(30))
+                    .untilAsserted(() -> assertThat(publisher.health())
+                            .filteredOn(health -> health.pending() > 0)
+                            .extracting(
+                                    StoreHealth::store,
+                                    StoreHealth::pending,
+                                    health -> health.error().isPresent())
+                            .containsExactly(tuple("Consul dc2", 20, true)));
+            for (Publication cluster : clusters) {
+                assertThat(consul.value("dc1", cluster.base())).contains("db1:3306");
+                assertThat(consul.value("dc3", cluster.base())).contains("db1:3306");
+            }
 
             consul.breakDown("");
-            store.write(of("mysql/master/orders", "db1", 5));
+            assertThat(publisher.awaitWritten(Duration.ofSeconds(60))).isTrue();
         }
-        assertThat(consul.value("dc2", "mysql/master/orders")).contains("db1:3306");
+        assertThat(clusters)
+                .allSatisfy(cluster ->
+                        assertThat(consul.value("dc2", cluster.base())).contains("db1:3306"));
+    }
+
+    private Publisher crossDataCenterPublisher() {
+        Publisher.Listener ignoring = new Publisher.Listener() {
+            @Override
+            public void onWritten(String store, Publication publication, Written written, Duration took) {}
+
+            @Override
+            public void onFailed(String store, Publication publication, String reason, boolean isFirst) {}
+        };
+        return Publisher.start(List.of(connect("geheim", true)), ignoring, InstantSource.system());
     }
 
     @Test

@@ -38,6 +38,12 @@ public final class EtcdServer implements AutoCloseable {
         return start(folder, "http", Optional.empty());
     }
 
+    /** A server that issues JWT tokens, signed with a key that is created in the folder. */
+    static EtcdServer startWithJwt(Path folder) throws IOException {
+        Path key = Files.writeString(folder.resolve("jwt.key"), "a signing key for this test only");
+        return start(folder, "http", Optional.empty(), "--auth-token=jwt,sign-method=HS256,priv-key=" + key);
+    }
+
     /** One that wants certificates of its clients. */
     static EtcdServer start(Path folder, Issued certificate, SSLContext client) throws IOException {
         return start(

@@ -39,11 +39,28 @@ class EtcdUsersIT {
         }
     }
 
+    @Test
+    void aJwtTokenIsRenewedAfterAUserIsAdded(@TempDir Path folder) throws Exception {
+        try (EtcdServer server = EtcdServer.startWithJwt(folder);
+                KeyValueStore store = connect(server, "root", "geheim")) {
+            askForUsers(server);
+            store.write(StoreContract.of("mysql/master/orders", "db1", 5));
+            String token = server.call(
+                            "/v3/auth/authenticate", "{\"name\":\"root\",\"password\":\"geheim\"}", Optional.empty())
+                    .path("token")
+                    .asText();
+            server.call("/v3/auth/user/add", "{\"name\":\"app\",\"password\":\"x\"}", Optional.of(token));
+
+            assertThat(store.write(StoreContract.of("mysql/master/orders", "db2", 6)))
+                    .isEqualTo(new Written.Done());
+        }
+    }
+
     private static KeyValueStore connect(EtcdServer server, String user, String password) {
         return new EtcdStore(new EtcdSettings(List.of(server.uri()), user, Secret.of(password), Optional.empty()));
     }
 
-    private static void askForUsers(EtcdServer server) throws IOException, StoreException {
+    static void askForUsers(EtcdServer server) throws IOException, StoreException {
         server.call("/v3/auth/user/add", "{\"name\":\"root\",\"password\":\"geheim\"}", Optional.empty());
         server.call("/v3/auth/role/add", "{\"name\":\"root\"}", Optional.empty());
         server.call("/v3/auth/user/grant", "{\"user\":\"root\",\"role\":\"root\"}", Optional.empty());

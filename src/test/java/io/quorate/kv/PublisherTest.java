@@ -81,6 +81,19 @@ class PublisherTest {
     }
 
     @Test
+    void aNewPrimaryIsWrittenBeforeABacklogOfOlderKeys() throws InterruptedException {
+        FakeStore slow = new FakeStore("slow", 0, false);
+        try (Publisher publisher = start(slow)) {
+            publisher.publish(List.of(of("a", 1), of("b", 2), of("c", 3)));
+            slow.begun.take();
+            publisher.publish(List.of(of("failed-over", 4)));
+            slow.gate.countDown();
+
+            assertThat(slow.begun.take().base()).isEqualTo("failed-over");
+        }
+    }
+
+    @Test
     void writesIntoEveryStore() throws InterruptedException {
         FakeStore one = new FakeStore("one", 0, true);
         FakeStore two = new FakeStore("two", 0, true);
@@ -146,8 +159,9 @@ class PublisherTest {
     void whatIsDroppedIsNotWrittenAnyMore() throws InterruptedException {
         FakeStore slow = new FakeStore("slow", 0, false);
         try (Publisher publisher = start(slow)) {
-            publisher.publish(List.of(of("a", 1), of("b", 2)));
+            publisher.publish(List.of(of("a", 1)));
             assertThat(slow.begun.poll(PATIENCE.toSeconds(), TimeUnit.SECONDS)).isNotNull();
+            publisher.publish(List.of(of("b", 2)));
             publisher.drop();
             slow.gate.countDown();
 

@@ -78,6 +78,22 @@ class StoresWithTlsIT {
 
             assertThat(written).isEqualTo(new Written.Done());
             assertThatThrownBy(() -> write(settings, Map.of(), 2)).isInstanceOf(StoreException.class);
+
+            EtcdUsersIT.askForUsers(etcd);
+            Map<String, Object> withCommonName = Map.of(
+                    "EtcdCertFile",
+                    client.chain().toString(),
+                    "EtcdKeyFile",
+                    client.key().toString(),
+                    "EtcdUser",
+                    "root",
+                    "EtcdPassword",
+                    "geheim");
+            assertThatThrownBy(() -> write(settings, withCommonName, 3)).hasMessageContaining("EtcdCertFile");
+            assertThat(new ConfigurationLoader(new Surroundings(folder, folder, Map.of()))
+                            .load(folder.resolve("q.conf.json"))
+                            .findings())
+                    .anyMatch(finding -> finding.key().equals(Optional.of("EtcdCertFile")));
         }
     }
 

@@ -8,73 +8,47 @@ import io.quorate.kv.StoreException;
 import io.quorate.kv.Written;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
-import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionException;
-import java.util.concurrent.ExecutorService;
-import java.util.concurrent.Executors;
 
 /**
  * Consul, by its HTTP interface. A publication is one transaction that begins with a check-and-set of the stamp; each data
- * center has its own stamp. Other data centers are written to once the agent's own was, all at the same time, and one that
- * fails holds up no other one.
+ * center has its own stamp. Other data centers are separate destinations, listed by {@link #catalog}.
  */
 public final class ConsulStore implements KeyValueStore {
 
     private final ConsulSettings settings;
     private final HttpStoreClient http;
-    private final ExecutorService elsewhere = Executors.newCachedThreadPool(task -> {
-        Thread thread = new Thread(task, "kv-Consul-data-center");
-        thread.setDaemon(true);
-        return thread;
-    });
+    /** Empty for the agent's own. */
+    private final Optional<String> dataCenter;
 
     public ConsulStore(ConsulSettings settings) {
+        this(settings, new HttpStoreClient(settings.tls()), Optional.empty());
+    }
+
+    private ConsulStore(ConsulSettings settings, HttpStoreClient http, Optional<String> dataCenter) {
         this.settings = settings;
-        this.http = new HttpStoreClient(settings.tls());
+        this.http = http;
+        this.dataCenter = dataCenter;
     }
 
     @Override
     public String name() {
-        return "Consul";
+        return dataCenter.map(name -> "Consul " + name).orElse("Consul");
     }
 
     @Override
     public Written write(Publication publication) throws StoreException {
-        Written here = new ConsulDataCenter(settings, http, Optional.empty()).write(publication);
-        if (settings.isEverywhere()) {
-            writeElsewhere(publication);
-        }
-        return here;
+        return new ConsulDataCenter(settings, http, dataCenter).write(publication);
     }
 
-    private void writeElsewhere(Publication publication) throws StoreException {
-        Map<String, CompletableFuture<Written>> writes = new java.util.LinkedHashMap<>();
-        for (String name : dataCenters()) {
-            ConsulDataCenter dataCenter = new ConsulDataCenter(settings, http, Optional.of(name));
-            writes.put(name, CompletableFuture.supplyAsync(() -> written(dataCenter, publication), elsewhere));
+    @Override
+    public Optional<Catalog> catalog() {
+        if (!settings.isEverywhere() || dataCenter.isPresent()) {
+            return Optional.empty();
         }
-        List<String> failures = new ArrayList<>();
-        writes.forEach((name, write) -> {
-            try {
-                write.join();
-            } catch (CompletionException e) {
-                Throwable cause = e.getCause() == null ? e : e.getCause();
-                failures.add("data center " + name + ": " + cause.getMessage());
-            }
-        });
-        if (!failures.isEmpty()) {
-            throw new StoreException(String.join("; ", failures));
-        }
-    }
-
-    private static Written written(ConsulDataCenter dataCenter, Publication publication) {
-        try {
-            return dataCenter.write(publication);
-        } catch (StoreException e) {
-            throw new CompletionException(e);
-        }
+        return Optional.of(() -> dataCenters().stream()
+                .<KeyValueStore>map(name -> new ConsulStore(settings, http, Optional.of(name)))
+                .toList());
     }
 
     private List<String> dataCenters() throws StoreException {
@@ -95,6 +69,6 @@ public final class ConsulStore implements KeyValueStore {
 
     @Override
     public void close() {
-        elsewhere.shutdownNow();
+        // Idle connections time out.
     }
 }

@@ -18,8 +18,6 @@ import java.util.Optional;
  */
 final class EtcdGateway {
 
-    private static final int UNAUTHORIZED = 401;
-
     private final EtcdSettings settings;
     private final HttpStoreClient http;
     private int preferred;
@@ -36,19 +34,20 @@ final class EtcdGateway {
             token = Optional.of(freshToken());
         }
         Answer answer = ask(path, body);
-        if (isTokenRefused(answer) && !settings.user().isEmpty()) {
+        // Tokens expire, are lost in a restart, and (JWT) become invalid when any user or role changes. The status and
+        // text differ by cause and version, so every refusal gets one retry with a new token.
+        if (!answer.isOk() && !settings.user().isEmpty()) {
             token = Optional.of(freshToken());
             answer = ask(path, body);
         }
         if (!answer.isOk()) {
-            throw new StoreException("etcd refuses: " + answer.excerpt());
+            throw new StoreException("etcd refuses: " + explain(answer));
         }
         return answer.body();
     }
 
-    /** A token is forgotten when it was not used for some minutes, and when its member is started anew. */
-    private static boolean isTokenRefused(Answer answer) {
-        return answer.status() == UNAUTHORIZED || answer.text().contains("invalid auth token");
+    private static String explain(Answer refusal) {
+        return refusal.excerpt() + (refusal.text().contains("CommonName") ? ". " + EtcdSettings.COMMON_NAME_LIMIT : "");
     }
 
     private String freshToken() throws StoreException {
@@ -58,7 +57,7 @@ final class EtcdGateway {
         Answer answer = ask("/v3/auth/authenticate", body);
         String fresh = answer.body().path("token").asText("");
         if (!answer.isOk() || fresh.isEmpty()) {
-            throw new StoreException("etcd does not let " + settings.user() + " in: " + answer.excerpt());
+            throw new StoreException("etcd does not let " + settings.user() + " in: " + explain(answer));
         }
         return fresh;
     }

@@ -1,0 +1,69 @@
+package io.quorate.kv;
+
+import java.time.InstantSource;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+
+/**
+ * Passes each publication to one queue per destination of a catalog, so that a destination that is down delays no other.
+ * A write fails only if the catalog cannot be read.
+ */
+final class FanOut implements KeyValueStore {
+
+    private final String name;
+    private final Catalog catalog;
+    private final Publisher.Listener listener;
+    private final InstantSource clock;
+
+    /** Guarded by this, as is {@link #isClosed}. */
+    private final Map<String, StoreQueue> queues = new TreeMap<>();
+
+    private boolean isClosed;
+
+    FanOut(String name, Catalog catalog, Publisher.Listener listener, InstantSource clock) {
+        this.name = name;
+        this.catalog = catalog;
+        this.listener = listener;
+        this.clock = clock;
+    }
+
+    @Override
+    public String name() {
+        return name;
+    }
+
+    @Override
+    public Written write(Publication publication) throws StoreException {
+        update(catalog.destinations());
+        queues().forEach(queue -> queue.offer(publication));
+        return new Written.Unchanged();
+    }
+
+    synchronized List<StoreQueue> queues() {
+        return List.copyOf(queues.values());
+    }
+
+    private synchronized void update(List<KeyValueStore> destinations) {
+        if (isClosed) {
+            return;
+        }
+        Map<String, StoreQueue> former = new TreeMap<>(queues);
+        queues.clear();
+        for (KeyValueStore destination : destinations) {
+            StoreQueue queue = former.remove(destination.name());
+            if (queue == null) {
+                queue = new StoreQueue(destination, listener, clock);
+                queue.start();
+            }
+            queues.put(destination.name(), queue);
+        }
+        former.values().forEach(StoreQueue::close);
+    }
+
+    @Override
+    public synchronized void close() {
+        update(List.of());
+        isClosed = true;
+    }
+}
