@@ -1,5 +1,6 @@
 package io.quorate.mysql;
 
+import io.quorate.model.Blockage;
 import io.quorate.model.BusyClient;
 import java.time.Duration;
 import java.util.List;
@@ -43,4 +44,11 @@ public interface Clients {
      * @return empty when this program's own account may not know
      */
     Optional<Boolean> mayReplicate(String user) throws ServerException;
+
+    /**
+     * What blocks this replica now. Takes about 120 ms longer when something does.
+     *
+     * @param hasBacklog whether the replica has unapplied relay logs; InnoDB's transactions are examined only then
+     */
+    Optional<Blockage> blockage(boolean hasBacklog) throws ServerException;
 }

@@ -74,7 +74,8 @@ final class InstanceReader {
                 .findFirst()
                 .map(row -> row.textOrEmpty("state"))
                 .orElse("");
-        return new Hindrances(reading.refusesClients(), waitsFor);
+        return new Hindrances(
+                reading.refusesClients(), waitsFor, BlockageReader.heldLock(reading.rows(Part.HELD_LOCKS)));
     }
 
     /** What an operation needs to know between two steps. */

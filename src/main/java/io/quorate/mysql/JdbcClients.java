@@ -1,5 +1,6 @@
 package io.quorate.mysql;
 
+import io.quorate.model.Blockage;
 import io.quorate.model.BusyClient;
 import java.sql.SQLException;
 import java.time.Duration;
@@ -48,9 +49,16 @@ final class JdbcClients implements Clients {
             + " WHERE info LIKE 'SET GLOBAL %read_only = 1%' AND state LIKE 'Waiting for % lock'";
 
     private final Calls calls;
+    private final BlockageReader blockages;
 
-    JdbcClients(Calls calls) {
+    JdbcClients(Calls calls, BlockageReader blockages) {
         this.calls = calls;
+        this.blockages = blockages;
+    }
+
+    @Override
+    public Optional<Blockage> blockage(boolean hasBacklog) throws ServerException {
+        return blockages.read(hasBacklog);
     }
 
     @Override

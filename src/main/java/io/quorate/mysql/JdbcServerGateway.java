@@ -51,7 +51,7 @@ final class JdbcServerGateway implements ServerGateway {
         this.binaryLogs = new JdbcBinaryLogs(calls, operations);
         this.history = new JdbcTransactionHistory(calls, operations, this::readStatus);
         String credentialsQuery = settings.probing().queries().getOrDefault(Question.REPLICATION_CREDENTIALS, "");
-        this.clients = new JdbcClients(calls);
+        this.clients = new JdbcClients(calls, new BlockageReader(calls, operations, switchboard::close));
         this.cloning = new JdbcCloning(calls, new OnNewConnection(), accounts);
         this.channelSettings = new JdbcChannelSettings(calls, operations, credentialsQuery);
     }

@@ -14,6 +14,8 @@ enum Part {
     DUMP_THREADS(Need.WANTED),
     /** Threads that apply replicated changes and wait for what only others can give; asked while there is something to apply. */
     WAITING_APPLIERS(Need.WANTED),
+    /** Global, backup and table locks that sessions hold; asked of MySQL replicas only. */
+    HELD_LOCKS(Need.WANTED),
     /** Status of semi-synchronous replication. */
     SEMI_SYNC_STATUS(Need.WANTED),
     /** Members of the replication group. */

@@ -38,6 +38,7 @@ final class ProbeScript {
     private long seldomAskedAt;
     private boolean isTold;
     private boolean hasBacklog;
+    private boolean isReplica;
     private boolean refusesClients;
     private OptionalLong refusals = OptionalLong.empty();
 
@@ -114,7 +115,7 @@ final class ProbeScript {
         List<Part> parts = new ArrayList<>();
         for (Part part : Part.values()) {
             boolean isDue = part == Part.WAITING_APPLIERS ? hasBacklog : asksSeldom || !part.isSeldom();
-            if (forms.containsKey(part) && !isRefused(part) && isDue) {
+            if (forms.containsKey(part) && !isRefused(part) && isDue && (part != Part.HELD_LOCKS || isReplica)) {
                 parts.add(part);
             }
         }
@@ -124,6 +125,7 @@ final class ProbeScript {
             keepSeldom(current, answers);
         }
         seldomAnswers.forEach(answers::putIfAbsent);
+        isReplica = !answers.getOrDefault(Part.CHANNELS, List.of()).isEmpty();
         hasBacklog = answers.getOrDefault(Part.CHANNELS, List.of()).stream().anyMatch(ProbeScript::hasBacklog);
         return new Reading(
                 current.version(),

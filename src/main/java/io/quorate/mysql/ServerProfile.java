@@ -63,6 +63,9 @@ record ServerProfile(
         forms.put(Part.BINLOG_POSITION, dialect.binlogPosition());
         forms.put(Part.DUMP_THREADS, dialect.dumpThreads(hasPerformanceSchema));
         forms.put(Part.WAITING_APPLIERS, dialect.waitingAppliers());
+        if (hasPerformanceSchema && !version.isMariaDb() && version.isAtLeast(5, 7, 3)) {
+            forms.put(Part.HELD_LOCKS, List.of(BlockageReader.HELD_LOCKS));
+        }
         if (has(semiSyncSourceVariable()) || has(semiSyncReplicaVariable())) {
             forms.put(Part.SEMI_SYNC_STATUS, List.of("SHOW GLOBAL STATUS LIKE 'Rpl_semi_sync%'"));
         }

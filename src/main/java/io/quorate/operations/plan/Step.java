@@ -287,20 +287,34 @@ public sealed interface Step {
         }
     }
 
-    /** The channel must be stopped; credentials and TLS settings stay. */
+    /**
+     * The channel must be stopped; credentials and TLS settings stay.
+     *
+     * @param isReceiverOnly only host and port change. MySQL allows that while the SQL thread runs, and keeps the relay logs
+     */
     record ChangeSource(
-            InstanceKey key, String channel, InstanceKey source, Positioning positioning, Optional<Position> position)
+            InstanceKey key,
+            String channel,
+            InstanceKey source,
+            Positioning positioning,
+            Optional<Position> position,
+            boolean isReceiverOnly)
             implements Step {
+
+        /** For a MySQL channel that already uses auto-positioning and whose I/O thread is stopped. */
+        public static ChangeSource ofReceiver(InstanceKey key, String channel, InstanceKey source) {
+            return new ChangeSource(key, channel, source, Positioning.ORACLE_GTID, Optional.empty(), true);
+        }
 
         /** By GTID: the replica itself knows where to go on. */
         public static ChangeSource byGtid(
                 InstanceKey key, String channel, InstanceKey source, Positioning positioning) {
-            return new ChangeSource(key, channel, source, positioning, Optional.empty());
+            return new ChangeSource(key, channel, source, positioning, Optional.empty(), false);
         }
 
         /** By file and position; switches GTID positioning off. */
         public static ChangeSource at(InstanceKey key, String channel, InstanceKey source, Position position) {
-            return new ChangeSource(key, channel, source, Positioning.FILE_AND_POSITION, Optional.of(position));
+            return new ChangeSource(key, channel, source, Positioning.FILE_AND_POSITION, Optional.of(position), false);
         }
 
         @Override

@@ -1,12 +1,16 @@
 package io.quorate.operations.run;
 
+import io.quorate.model.BinlogCoordinates;
+import io.quorate.model.InstanceKey;
 import io.quorate.operations.plan.Plan;
+import io.quorate.operations.plan.Position;
 import io.quorate.operations.plan.Stage;
 import io.quorate.operations.plan.Step;
 import io.quorate.operations.plan.Strand;
 import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
@@ -62,6 +66,11 @@ public final class PlanExecutor {
         StrandRun.Shared shared =
                 new StrandRun.Shared(lines, blocking, clock, pause, patience, fence, listener, places.next(), diary);
         return stage(plan, 0, List.of(), shared).thenCompose(report -> afterwards(plan, report, shared));
+    }
+
+    /** Where the server's binary log ended when a plan last read that; empty when none has. */
+    public Optional<BinlogCoordinates> logEndRead(InstanceKey server) {
+        return places.resolve(new Position.EndOfLog(server));
     }
 
     private static CompletionStage<PlanReport> afterwards(Plan plan, PlanReport report, StrandRun.Shared shared) {

@@ -84,9 +84,7 @@ final class StepCalls implements Step.Cases<StepCalls.Call> {
 
     @Override
     public Call awaitExecuted(Step.AwaitExecuted step) {
-        return () -> line.awaitExecuted(step.set(), step.limit())
-                ? Optional.empty()
-                : Optional.of("it has still not executed them");
+        return () -> ExecutionWait.await(line, step);
     }
 
     @Override
@@ -186,6 +184,9 @@ final class StepCalls implements Step.Cases<StepCalls.Call> {
     }
 
     static Positioning positioning(Step.ChangeSource step) {
+        if (step.isReceiverOnly()) {
+            return Positioning.UNCHANGED;
+        }
         return switch (step.positioning()) {
             case ORACLE_GTID -> Positioning.ORACLE_GTID;
             case MARIADB_GTID -> Positioning.MARIADB_GTID;

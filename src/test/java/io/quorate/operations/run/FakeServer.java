@@ -1,6 +1,7 @@
 package io.quorate.operations.run;
 
 import io.quorate.model.BinlogCoordinates;
+import io.quorate.model.Blockage;
 import io.quorate.model.BusyClient;
 import io.quorate.model.GtidState;
 import io.quorate.model.Instance;
@@ -45,6 +46,7 @@ public final class FakeServer {
     private int looksWithoutReceiving;
     private Optional<BinlogCoordinates> place = Optional.empty();
     private boolean holdsApplying;
+    private Optional<Blockage> blockage = Optional.empty();
     private boolean isDiverged;
     private ReplicationError sqlError = ReplicationError.NONE;
     private boolean isUp;
@@ -109,6 +111,37 @@ public final class FakeServer {
     /** What is received waits in the relay logs. */
     public synchronized void holdApplying() {
         holdsApplying = true;
+    }
+
+    /** Until {@link #unblock}, the SQL thread applies nothing and cannot be stopped, as far as the cause has that effect. */
+    public synchronized void block(Blockage cause) {
+        blockage = Optional.of(cause);
+        holdsApplying = cause != Blockage.BACKUP_LOCK;
+    }
+
+    public synchronized void unblock() {
+        blockage = Optional.empty();
+        holdsApplying = false;
+    }
+
+    synchronized Optional<Blockage> blockage() {
+        return blockage;
+    }
+
+    synchronized void requireStoppable() throws ServerException {
+        if (blockage.filter(Blockage::preventsStop).isPresent()) {
+            boolean isRejected = blockage.get() == Blockage.BACKUP_LOCK;
+            throw error(isRejected ? ProbeFailure.Kind.SERVER_ERROR : ProbeFailure.Kind.TIMEOUT, key + " is blocked");
+        }
+    }
+
+    /** MySQL changes host and port while only the SQL thread runs, and keeps the relay logs. */
+    synchronized boolean redirectReceiver(InstanceKey to) {
+        boolean isPossible = sqlRuns && !ioRuns && !instance.version().isMariaDb();
+        if (isPossible) {
+            source = Optional.of(to);
+        }
+        return isPossible;
     }
 
     /** The next thing that it receives and lacks stops its SQL thread. */

@@ -2,6 +2,7 @@ package io.quorate.operations.run;
 
 import io.quorate.model.Annotations;
 import io.quorate.model.BinlogCoordinates;
+import io.quorate.model.Blockage;
 import io.quorate.model.BusyClient;
 import io.quorate.model.ChannelSecurity;
 import io.quorate.model.Instance;
@@ -155,6 +156,9 @@ public final class FakeServers implements ServerGateways {
         @Override
         public void stopReplication(String channel, ReplicationThreads threads) throws ServerException {
             server.enter("stop " + threads);
+            if (threads != ReplicationThreads.IO) {
+                server.requireStoppable();
+            }
             server.threads(threads != ReplicationThreads.SQL, threads != ReplicationThreads.IO, false);
         }
 
@@ -192,6 +196,10 @@ public final class FakeServers implements ServerGateways {
         @Override
         public void changeSource(String channel, SourceChange change) throws ServerException {
             server.enter("changeSource " + change.source());
+            if (change.positioning() == SourceChange.Positioning.UNCHANGED
+                    && server.redirectReceiver(change.source())) {
+                return;
+            }
             server.changeSource(change.source(), change.coordinates());
         }
 
@@ -240,6 +248,11 @@ public final class FakeServers implements ServerGateways {
         @Override
         public Clients clients() {
             return new Clients() {
+                @Override
+                public Optional<Blockage> blockage(boolean hasBacklog) {
+                    return server.blockage();
+                }
+
                 @Override
                 public List<BusyClient> busy(Duration atLeast) throws ServerException {
                     server.enter("busy");
