@@ -3,6 +3,7 @@ package io.quorate.mysql;
 import io.quorate.model.InstanceKey;
 import io.quorate.model.ProbeFailure;
 import io.quorate.model.ProbeFailure.Kind;
+import java.io.EOFException;
 import java.io.IOException;
 import java.net.NoRouteToHostException;
 import java.net.SocketTimeoutException;
@@ -34,7 +35,15 @@ final class Failures {
     /** The server says goodbye while it shuts down. */
     private static final int SHUTTING_DOWN = 1053;
 
+    /** Not a number of the server. */
+    private static final int BLOCKED = -2;
+
     private Failures() {}
+
+    /** A statement was not sent because it would time out like the ones before it. The connection stays usable. */
+    static SQLException blocked(String reason) {
+        return new SQLException(reason, "HY000", BLOCKED);
+    }
 
     /** Whether another form of the statement may do. */
     static boolean isUnknownToServer(SQLException error) {
@@ -64,6 +73,9 @@ final class Failures {
      */
     static ServerException exception(InstanceKey key, Exception error, boolean isPartial) {
         int number = error instanceof SQLException sql ? sql.getErrorCode() : 0;
+        if (number == BLOCKED) {
+            return new ServerException(new ProbeFailure(Kind.TIMEOUT, key + ": " + error.getMessage(), true), 0, error);
+        }
         Kind kind = kind(error, number);
         return new ServerException(new ProbeFailure(kind, message(key, kind, error, number), isPartial), number, error);
     }
@@ -112,6 +124,12 @@ final class Failures {
             case REFUSED -> key + " refused or broke the connection: " + firstLine(root);
             case ACCESS_DENIED, TOO_MANY_CONNECTIONS, SERVER_ERROR -> key + ": " + firstLine(root);
         };
+    }
+
+    /** Why the TLS handshake failed; empty for other errors, including a connection lost during the handshake. */
+    static Optional<String> tlsRejection(Exception error) {
+        boolean isLost = root(error) instanceof EOFException;
+        return isLost ? Optional.empty() : cause(error, SSLException.class).map(Failures::firstLine);
     }
 
     /** Whether the network, and not the driver, is to blame. */

@@ -70,6 +70,11 @@ final class JdbcServerGateway implements ServerGateway {
     }
 
     @Override
+    public Optional<Duration> silence() {
+        return switchboard.silence();
+    }
+
+    @Override
     public Instance probe() throws ServerException {
         return switchboard.call(callLimit, new Use<Instance>(this::probe) {
             @Override

@@ -1,6 +1,7 @@
 package io.quorate.mysql;
 
 import com.mysql.cj.jdbc.JdbcConnection;
+import com.mysql.cj.protocol.ServerSession;
 import io.quorate.mysql.binlog.RawEvent;
 import java.sql.Connection;
 import java.sql.ResultSet;
@@ -27,21 +28,78 @@ final class Line implements Session {
     /** Not an error of the server, which has positive numbers, nor of the connection. */
     private static final int MISCOUNTED = -1;
 
+    /** The driver assumes autocommit whatever the server's default is. Chaining would open a transaction after COMMIT. */
+    private static final String SESSION_SETUP = "SET SESSION autocommit = 1, completion_type = 0";
+
+    private static final Duration MAX_ROUND_TRIP = Duration.ofMillis(500);
+
     private final Connection connection;
     private final Statement statement;
     private final Wire wire;
-    private final Duration readLimit;
+    private final AbandonedStatements abandoned;
+    private final ServerSession state;
+    private final long connectionId;
     private final boolean isThroughBackDoor;
     private final long openedAt = System.nanoTime();
     private int silenceMillis;
+    private Duration readLimit = Duration.ZERO;
+    private Duration roundTrip = MAX_ROUND_TRIP;
 
-    /** @param readLimit how long the server may be silent within an answer */
-    Line(Connection connection, Wire wire, Duration readLimit, boolean isThroughBackDoor) throws SQLException {
+    /** Sets up the session; {@link #limitReads} must follow. */
+    Line(Connection connection, Wire wire, AbandonedStatements abandoned, boolean isThroughBackDoor)
+            throws SQLException {
         this.isThroughBackDoor = isThroughBackDoor;
-        this.readLimit = readLimit;
+        this.abandoned = abandoned;
         this.connection = connection;
         this.wire = wire;
         this.statement = connection.createStatement();
+        JdbcConnection driver = connection.unwrap(JdbcConnection.class);
+        this.state = driver.getSession().getServerSession();
+        this.connectionId = driver.getSession().getThreadId();
+        setUp(SESSION_SETUP);
+    }
+
+    /** A binlog server may reject these statements; it has no transactions. */
+    private void setUp(String sql) throws SQLException {
+        long began = System.nanoTime();
+        try {
+            statement.execute(sql);
+        } catch (SQLException e) {
+            if (!Failures.leavesLineUsable(e)) {
+                throw e;
+            }
+        }
+        measure(began);
+    }
+
+    /** Rolls back a transaction that a configured query left open. Otherwise sends nothing. */
+    void endTransaction() throws SQLException {
+        if (state.inTransactionOnServer()) {
+            setUp("ROLLBACK AND NO CHAIN" + SEPARATOR + SESSION_SETUP);
+        }
+    }
+
+    /** @param limit how long the server may be silent within an answer */
+    void limitReads(Duration limit) {
+        readLimit = limit;
+    }
+
+    private void measure(long began) {
+        roundTrip = Operations.shorter(roundTrip, Duration.ofNanos(System.nanoTime() - began));
+    }
+
+    /** The fastest exchange on this connection: an estimate of the network's round-trip time. */
+    Duration roundTrip() {
+        return roundTrip;
+    }
+
+    PendingIo pendingIo() {
+        return new PendingIo(wire::cut, wire::silence);
+    }
+
+    @Override
+    public List<String> blockedStatements() throws SQLException {
+        return abandoned.running(this);
     }
 
     /** Sets how long the server may be silent; the socket below is told, nothing is sent. */
@@ -59,18 +117,20 @@ final class Line implements Session {
      */
     void ping(Duration limit) throws SQLException {
         limitSilence(limit);
+        long began = System.nanoTime();
         connection.unwrap(JdbcConnection.class).pingInternal(true, 0);
+        measure(began);
     }
 
     @Override
     public List<Row> ask(String sql) throws SQLException {
-        List<List<Row>> answers = answers(sql);
+        List<List<Row>> answers = answers(List.of(sql));
         return answers.isEmpty() ? List.of() : answers.get(0);
     }
 
     @Override
     public List<List<Row>> askAll(List<String> statements) throws SQLException {
-        List<List<Row>> answers = answers(String.join(SEPARATOR, statements));
+        List<List<Row>> answers = answers(statements);
         if (answers.size() != statements.size()) {
             String message = "%d answers to %d statements".formatted(answers.size(), statements.size());
             throw new SQLException(message, "HY000", MISCOUNTED);
@@ -87,8 +147,22 @@ final class Line implements Session {
         }
     }
 
-    private List<List<Row>> answers(String sql) throws SQLException {
-        limitSilence(readLimit);
+    private List<List<Row>> answers(List<String> statements) throws SQLException {
+        long began = System.nanoTime();
+        try {
+            List<List<Row>> answers = execute(String.join(SEPARATOR, statements));
+            measure(began);
+            return answers;
+        } catch (SQLException | RuntimeException e) {
+            if (!(e instanceof SQLException sql && Failures.leavesLineUsable(sql))) {
+                abandoned.add(connectionId, statements);
+            }
+            throw e;
+        }
+    }
+
+    private List<List<Row>> execute(String sql) throws SQLException {
+        limitSilence(readLimit.plus(roundTrip));
         List<List<Row>> answers = new ArrayList<>();
         boolean isResultSet = statement.execute(sql);
         while (isResultSet || statement.getUpdateCount() != -1) {

@@ -49,6 +49,9 @@ final class LineOpener {
     private final Set<InstanceKey> needEncryption = ConcurrentHashMap.newKeySet();
 
     private final Map<InstanceKey, BackDoor> backDoors = new ConcurrentHashMap<>();
+    private final Map<InstanceKey, AbandonedStatements> abandoned = new ConcurrentHashMap<>();
+    private final Logins logins = new Logins();
+    private final TlsBackoff tlsBackoff = new TlsBackoff(System::nanoTime);
 
     LineOpener(Settings settings, Accounts accounts, NameService names, TlsContext tls) {
         this.settings = settings;
@@ -66,9 +69,10 @@ final class LineOpener {
      * Connects and logs in.
      *
      * @param readLimit how long the server may be silent afterwards
-     * @param pending told of the wire before anything is sent, so that the caller can cut it
+     * @param deadline its limit applies to each reply, since a login takes about ten round trips
+     * @param pending told how to interrupt the wait
      */
-    Line open(InstanceKey key, Duration readLimit, Deadline deadline, Consumer<Wire> pending)
+    Line open(InstanceKey key, Duration readLimit, Deadline deadline, Consumer<PendingIo> pending)
             throws SQLException, IOException {
         List<InetAddress> found = names.addresses(key.host(), deadline.remaining());
         List<Accounts.Account> known = accounts.of(key);
@@ -104,7 +108,7 @@ final class LineOpener {
     /** Whatever goes wrong there, the server's own words at the front door are what its failure is. */
     private Line openBackDoor(Attempt front, BackDoor door, SQLException full) throws SQLException {
         try {
-            Duration left = front.deadline().remaining();
+            Duration left = front.deadline().limit();
             List<InetAddress> addresses = door.host().isEmpty()
                     ? front.addresses()
                     : reachable(names.addresses(door.host(), left), front.addresses());
@@ -144,7 +148,7 @@ final class LineOpener {
             List<InetAddress> addresses,
             Duration readLimit,
             Deadline deadline,
-            Consumer<Wire> pending,
+            Consumer<PendingIo> pending,
             boolean isBackDoor) {}
 
     /** Only what was proven is remembered: a server that is down proves nothing. */
@@ -182,19 +186,42 @@ final class LineOpener {
     }
 
     private Line attempt(Attempt attempt, boolean encrypted) throws SQLException, IOException {
-        int stepMillis =
-                attempt.deadline().remainingMillisUpTo(settings.limits().connect());
+        InstanceKey key = attempt.key();
+        if (encrypted) {
+            tlsBackoff.check(key);
+        }
+        Duration timeout =
+                Operations.shorter(attempt.deadline().limit(), settings.limits().connect());
+        // With several addresses, the next one is tried before the caller gives up.
+        int stepMillis = (int) Math.max(
+                1,
+                Math.min(
+                        Integer.MAX_VALUE,
+                        timeout.toMillis() * (attempt.addresses().size() > 1 ? 0.9 : 1)));
         Optional<Wire.Trust> trust = encrypted ? Optional.of(trust()) : Optional.empty();
         Wire wire = new Wire(attempt.key().host(), attempt.key().port(), attempt.addresses(), stepMillis, trust);
-        attempt.pending().accept(wire);
+        Logins.Target target = new Logins.Target(key, Set.copyOf(attempt.addresses()), attempt.account(), encrypted);
+        Line line = logins.open(target, wire, () -> logIn(attempt, wire, encrypted), timeout, attempt.pending());
+        line.limitReads(attempt.readLimit());
+        return line;
+    }
+
+    private Line logIn(Attempt attempt, Wire wire, boolean encrypted) throws SQLException {
+        InstanceKey key = attempt.key();
         try {
             Connection connection =
-                    WireSocketFactory.connect(driver, URL, properties(attempt.account(), stepMillis, encrypted), wire);
-            return new Line(connection, wire, attempt.readLimit(), attempt.isBackDoor());
+                    WireSocketFactory.connect(driver, URL, properties(attempt.account(), encrypted), wire);
+            tlsBackoff.succeeded(key);
+            return new Line(
+                    connection,
+                    wire,
+                    abandoned.computeIfAbsent(key, k -> new AbandonedStatements()),
+                    attempt.isBackDoor());
         } catch (SQLException e) {
-            wire.cut();
             boolean isWithoutTls = encrypted && e.getErrorCode() == 0 && !Failures.isNetwork(e);
-            throw isWithoutTls ? new SQLException(new SSLException(e.getMessage(), e)) : e;
+            SQLException failure = isWithoutTls ? new SQLException(new SSLException(e.getMessage(), e)) : e;
+            Failures.tlsRejection(failure).ifPresent(reason -> tlsBackoff.failed(key, reason));
+            throw failure;
         }
     }
 
@@ -207,12 +234,12 @@ final class LineOpener {
         }
     }
 
-    private Properties properties(Accounts.Account account, int stepMillis, boolean encrypted) {
+    private Properties properties(Accounts.Account account, boolean encrypted) {
         Properties properties = new Properties();
         properties.putAll(PROPERTIES);
         properties.setProperty("user", account.user());
         properties.setProperty("password", account.password().reveal());
-        properties.setProperty("socketTimeout", Integer.toString(stepMillis));
+
         properties.setProperty("sslMode", encrypted ? "REQUIRED" : "DISABLED");
         return properties;
     }

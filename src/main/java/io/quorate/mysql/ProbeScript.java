@@ -5,6 +5,7 @@ import io.quorate.model.ServerVersion;
 import java.sql.SQLException;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.EnumMap;
 import java.util.List;
 import java.util.Map;
@@ -26,6 +27,9 @@ import org.slf4j.LoggerFactory;
 final class ProbeScript {
 
     private static final Logger LOG = LoggerFactory.getLogger(ProbeScript.class);
+
+    /** Connections that may be left waiting for a statement that a probe cannot do without. */
+    private static final int MAX_BLOCKED = 3;
 
     private final InstanceKey key;
     private final Settings.Probing settings;
@@ -110,6 +114,7 @@ final class ProbeScript {
     /** A probe's answers. */
     Reading run(Session session) throws SQLException {
         isTold = false;
+        List<String> blocked = blocked(session);
         ServerProfile current = introduce(session);
         boolean asksSeldom = seldomAnswers.isEmpty() || isOver(seldomAskedAt);
         List<Part> parts = new ArrayList<>();
@@ -119,8 +124,18 @@ final class ProbeScript {
                 parts.add(part);
             }
         }
+        // A rotation that waits for semi-sync holds the binary log's mutex; the other parts show that wait.
+        boolean isBinlogBlocked = parts.removeIf(part -> part == Part.BINLOG_POSITION && blocked.contains(form(part)));
+        requireUnblocked(parts.stream().map(this::form).toList(), blocked);
         Map<Part, List<Row>> answers = ask(session, parts);
         isTold = true;
+        if (isBinlogBlocked
+                && SemiSyncReader.read(Row.of(), answers.getOrDefault(Part.SEMI_SYNC_STATUS, List.of()), 0)
+                                .waitingCommits()
+                        == 0) {
+            throw Failures.blocked(form(Part.BINLOG_POSITION)
+                    + " is blocked, and not by semi-sync; check the disk and the process list");
+        }
         if (asksSeldom) {
             keepSeldom(current, answers);
         }
@@ -130,9 +145,26 @@ final class ProbeScript {
         return new Reading(
                 current.version(),
                 answers,
-                userQueries.ask(session),
+                userQueries.ask(session, blocked),
                 uptime(),
                 refusesClients || session.isThroughBackDoor());
+    }
+
+    private List<String> blocked(Session session) throws SQLException {
+        List<String> blocked = session.blockedStatements();
+        requireUnblocked(List.of(Variables.namesStatement()), blocked);
+        return blocked;
+    }
+
+    private void requireUnblocked(List<String> statements, List<String> blocked) throws SQLException {
+        for (String statement : statements) {
+            if (Collections.frequency(blocked, statement) >= MAX_BLOCKED) {
+                isTold = true;
+                throw Failures.blocked(MAX_BLOCKED
+                        + " earlier connections are still waiting for this statement; check the process list: "
+                        + statement.substring(0, Math.min(60, statement.length())));
+            }
+        }
     }
 
     /** Whether something was received and is not executed yet. */
@@ -151,7 +183,9 @@ final class ProbeScript {
 
     /** The channels and the executed set alone; one round trip once introduced. */
     Map<Part, List<Row>> readStatus(Session session) throws SQLException {
+        List<String> blocked = blocked(session);
         introduce(session);
+        requireUnblocked(List.of(form(Part.VARIABLES), form(Part.CHANNELS)), blocked);
         return ask(session, List.of(Part.VARIABLES, Part.CHANNELS));
     }
 

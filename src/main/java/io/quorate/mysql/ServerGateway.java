@@ -11,7 +11,8 @@ import java.util.Optional;
  * The line to one server. Connects when first used and again after a failure; keeps one connection open.
  *
  * <p>Every call blocks, so it is made on a dispatcher for blocking work; calls of several threads take turns, except
- * {@link #close()}, which breaks off the one under way. Every call ends within its time-out, whatever the server does.
+ * {@link #close()}, which breaks off the one under way. A call to a silent server ends within its time-out;
+ * network latency and a login that makes progress are added to it.
  *
  * <p>Channel names are those of {@link io.quorate.model.ReplicationChannel#name()}; empty for the default channel.
  */
@@ -26,9 +27,14 @@ public interface ServerGateway extends AutoCloseable {
     /**
      * A round trip without content: does the server answer now?
      *
-     * @param timeout connects included; then {@link ServerException} with kind {@code TIMEOUT}
+     * @param timeout for each reply, also those of a login; then {@link ServerException} with kind {@code TIMEOUT}
      */
     void ping(Duration timeout) throws ServerException;
+
+    /** How long the current call has been waiting for the server's next reply; empty if unknown. Does not block. */
+    default Optional<Duration> silence() {
+        return Optional.empty();
+    }
 
     /**
      * A full probe, at most three round trips once warm. The instance's key is the server's own name, as configured,

@@ -11,6 +11,11 @@ interface Session {
     /** One statement, one round trip; its first answer if it has several. */
     List<Row> ask(String sql) throws SQLException;
 
+    /** Statements that timed out on earlier connections and are still running, once for each connection. */
+    default List<String> blockedStatements() throws SQLException {
+        return List.of();
+    }
+
     /** Whether it was opened where only administrators get in, since all other connections are taken. */
     default boolean isThroughBackDoor() {
         return false;

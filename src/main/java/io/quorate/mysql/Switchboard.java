@@ -5,12 +5,15 @@ import io.quorate.model.ProbeFailure;
 import java.io.IOException;
 import java.sql.SQLException;
 import java.time.Duration;
+import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.ReentrantLock;
 import org.jspecify.annotations.Nullable;
 
 /**
  * Keeps one connection to one server and lets calls use it one after the other, each within its time.
+ *
+ * <p>A call's limit is for the server. The time of a login that makes progress and the latency of the network are added.
  *
  * <p>A connection that turns out to be broken when a call begins to use it again says little: the server may have
  * closed it for being idle, or have been restarted. Such a call is made once more on a new connection; if the server is
@@ -22,14 +25,16 @@ final class Switchboard {
     /** A connection through the back door is given up after this time, to see whether the front door is open again. */
     private static final Duration STOPGAP = Duration.ofSeconds(10);
 
+    /** Enough for a probe on a new connection. */
+    private static final int ROUND_TRIPS_PER_CALL = 3;
+
     private final InstanceKey key;
     private final LineOpener opener;
     private final Watchdog watchdog;
     private final Duration readLimit;
     private final Duration lifetime;
     private final ReentrantLock turn = new ReentrantLock(true);
-    /** What to cut when a call is broken off: the wire of the connection in use or in the making. */
-    private volatile @Nullable Wire wire;
+    private volatile @Nullable PendingIo pending;
 
     private volatile boolean isBrokenOff;
     private @Nullable Line line;
@@ -69,8 +74,8 @@ final class Switchboard {
         Deadline deadline = Deadline.in(limit);
         takeTurn(deadline);
         isBrokenOff = false;
-        try (Watchdog.Guard guard = watchdog.guard(deadline.remaining(), this::cut)) {
-            return attempt(call, deadline, guard);
+        try {
+            return attempt(call, deadline.remaining(), limit);
         } finally {
             turn.unlock();
         }
@@ -95,43 +100,67 @@ final class Switchboard {
         }
     }
 
-    private <T> T attempt(Call<T> call, Deadline deadline, Watchdog.Guard guard) throws ServerException {
+    /** How long the current call has been waiting for the server; empty without a call. */
+    Optional<Duration> silence() {
+        PendingIo current = pending;
+        return turn.isLocked() && current != null
+                ? Optional.of(current.silence().get())
+                : Optional.empty();
+    }
+
+    private <T> T attempt(Call<T> call, Duration left, Duration limit) throws ServerException {
         dropAged();
-        boolean isUsed = line != null;
-        try {
-            return use(call, deadline);
-        } catch (ServerException e) {
-            boolean isStale = isUsed
-                    && line == null
-                    && e.failure().kind() != ProbeFailure.Kind.TIMEOUT
-                    && !guard.hasFired()
-                    && !isBrokenOff;
-            if (!isStale) {
-                throw ended(e, guard, deadline, call);
+        while (true) {
+            boolean isReused = line != null;
+            Line open = connected(call, left);
+            Deadline deadline = Deadline.in(left.plus(open.roundTrip().multipliedBy(ROUND_TRIPS_PER_CALL)));
+            Watchdog.Guard guard = watchdog.guard(deadline.remaining(), open::cut);
+            try (guard) {
+                return use(call, open, deadline);
+            } catch (ServerException e) {
+                if (guard.hasFired()) {
+                    throw Failures.timeout(key, limit, e, call.isPartial());
+                }
+                boolean isStale =
+                        isReused && line == null && e.failure().kind() != ProbeFailure.Kind.TIMEOUT && !isBrokenOff;
+                if (!isStale) {
+                    throw e;
+                }
             }
-        }
-        try {
-            return use(call, deadline);
-        } catch (ServerException e) {
-            throw ended(e, guard, deadline, call);
         }
     }
 
-    /** A server that said it is full has answered, however long its back door was tried after that. */
-    private ServerException ended(ServerException e, Watchdog.Guard guard, Deadline deadline, Call<?> call) {
-        boolean isSilent = guard.hasFired() && e.failure().kind() != ProbeFailure.Kind.TOO_MANY_CONNECTIONS;
-        return isSilent ? Failures.timeout(key, deadline.limit(), e, call.isPartial()) : e;
+    private Line connected(Call<?> call, Duration limit) throws ServerException {
+        Line open = line;
+        if (open != null) {
+            return open;
+        }
+        pending = null;
+        call.reconnected();
+        try {
+            open = opener.open(key, readLimit, Deadline.in(limit), this::waitFor);
+            line = open;
+            waitFor(open.pendingIo());
+
+            return open;
+        } catch (SQLException | IOException | RuntimeException e) {
+            drop();
+            throw exception(e, call);
+        }
     }
 
-    private <T> T use(Call<T> call, Deadline deadline) throws ServerException {
+    private void waitFor(PendingIo next) {
+        pending = next;
+        if (isBrokenOff) {
+            cut();
+        }
+    }
+
+    private <T> T use(Call<T> call, Line open, Deadline deadline) throws ServerException {
         try {
-            Line open = line;
-            if (open == null) {
-                call.reconnected();
-                open = opener.open(key, readLimit, deadline, opening -> wire = opening);
-                line = open;
-            }
-            return call.on(open, deadline);
+            T result = call.on(open, deadline);
+            open.endTransaction();
+            return result;
         } catch (SQLException e) {
             if (!Failures.leavesLineUsable(e)) {
                 drop();
@@ -140,8 +169,8 @@ final class Switchboard {
         } catch (IllegalArgumentException e) {
             // A name that no statement may carry, or a kind of positioning that this flavour does not have.
             throw exception(e, call);
-        } catch (IOException | RuntimeException e) {
-            // The driver trips over its own feet at times when its socket is closed under it.
+        } catch (RuntimeException e) {
+            // The driver can throw these when another thread closes its socket.
             drop();
             throw exception(e, call);
         }
@@ -175,9 +204,9 @@ final class Switchboard {
     }
 
     private void cut() {
-        Wire inUse = wire;
+        PendingIo inUse = pending;
         if (inUse != null) {
-            inUse.cut();
+            inUse.interrupt().run();
         }
     }
 

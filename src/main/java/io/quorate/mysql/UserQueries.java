@@ -40,10 +40,17 @@ final class UserQueries {
      * @throws SQLException only when the connection is lost
      */
     Map<Question, String> ask(Session session) throws SQLException {
+        return ask(session, List.of());
+    }
+
+    /** @param blocked statements that are still running on abandoned connections; they count as failed */
+    Map<Question, String> ask(Session session, List<String> blocked) throws SQLException {
         List<Question> together = new ArrayList<>();
         List<Question> alone = new ArrayList<>();
         queries.forEach((question, query) -> {
-            if (!isMuted(question)) {
+            if (blocked.contains(query)) {
+                failed(question, "an earlier execution timed out and is still running");
+            } else if (!isMuted(question)) {
                 (hasSeveralAnswers(query) ? alone : together).add(question);
             }
         });
@@ -87,12 +94,16 @@ final class UserQueries {
             if (!Failures.leavesLineUsable(e)) {
                 throw e;
             }
-            if (failedAt.put(question, System.nanoTime()) == null) {
-                LOG.warn("[{}] does not answer [{}]: [{}]", key, question.key(), e.getMessage());
-            }
-            if (!question.outlivesFailure()) {
-                lastAnswers.remove(question);
-            }
+            failed(question, String.valueOf(e.getMessage()));
+        }
+    }
+
+    private void failed(Question question, String reason) {
+        if (failedAt.put(question, System.nanoTime()) == null) {
+            LOG.warn("[{}] does not answer [{}]: [{}]", key, question.key(), reason);
+        }
+        if (!question.outlivesFailure()) {
+            lastAnswers.remove(question);
         }
     }
 

@@ -5,11 +5,13 @@ import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.Socket;
 import java.net.SocketException;
+import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import javax.net.ssl.SSLContext;
 import javax.net.ssl.SSLParameters;
 import javax.net.ssl.SSLSocket;
+import jdk.net.ExtendedSocketOptions;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -18,13 +20,15 @@ import org.jspecify.annotations.Nullable;
  */
 final class Wire {
 
+    private static final int MAX_KEEPALIVES = 120;
+
     private final String host;
     private final int port;
     private final List<InetAddress> addresses;
     private final int connectTimeoutMillis;
     private final Optional<Trust> trust;
 
-    private @Nullable Socket socket;
+    private @Nullable TimedSocket socket;
     private boolean isCut;
 
     /** @param addresses what the host resolved to, tried in this order */
@@ -53,7 +57,7 @@ final class Wire {
     }
 
     private Socket connect(InetAddress address) throws IOException {
-        Socket opened = new Socket();
+        TimedSocket opened = new TimedSocket();
         keep(opened);
         opened.setTcpNoDelay(true);
         opened.setKeepAlive(true);
@@ -61,7 +65,7 @@ final class Wire {
         return opened;
     }
 
-    private synchronized void keep(Socket opened) throws IOException {
+    private synchronized void keep(TimedSocket opened) throws IOException {
         socket = opened;
         if (isCut) {
             opened.close();
@@ -87,6 +91,29 @@ final class Wire {
             throw new SocketException("Not connected");
         }
         return socket;
+    }
+
+    synchronized boolean isConnected() {
+        return socket != null && socket.isConnected();
+    }
+
+    /** How long the current connect or read has been waiting for the server. */
+    synchronized Duration silence() {
+        return socket == null ? Duration.ZERO : socket.silence();
+    }
+
+    /** Sends TCP keepalives every second, so that a read without a timeout ends when the host restarts. */
+    synchronized void keepAliveOften() {
+        if (socket == null || !socket.supportedOptions().contains(ExtendedSocketOptions.TCP_KEEPIDLE)) {
+            return;
+        }
+        try {
+            socket.setOption(ExtendedSocketOptions.TCP_KEEPCOUNT, MAX_KEEPALIVES);
+            socket.setOption(ExtendedSocketOptions.TCP_KEEPINTERVAL, 1);
+            socket.setOption(ExtendedSocketOptions.TCP_KEEPIDLE, 1);
+        } catch (IOException closed) {
+            // The reader gets the error.
+        }
     }
 
     /** Closes the TCP connection at once, whatever waits on it. */

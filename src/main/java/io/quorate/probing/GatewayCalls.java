@@ -5,6 +5,7 @@ import io.quorate.model.ProbeFailure;
 import io.quorate.mysql.ServerException;
 import io.quorate.mysql.ServerGateway;
 import java.time.Duration;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
@@ -28,6 +29,10 @@ final class GatewayCalls {
 
     CompletionStage<Void> ping(Duration timeout) {
         return CompletableFuture.runAsync(() -> pingNow(timeout), blocking);
+    }
+
+    Optional<Duration> silence() {
+        return gateway.silence();
     }
 
     /** Gives up the connection, which breaks off a call under way. */

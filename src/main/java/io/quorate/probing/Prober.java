@@ -28,7 +28,7 @@ import org.jspecify.annotations.Nullable;
  * failed so long that the poll rhythm is enough. A full probe of a pulsed server that takes too long is broken off, for
  * it would hide a hang from the pulse. Of any other server it is told that its probe is still under way.
  *
- * <p>A server that is <em>awaited</em> is asked for a sign of life while it fails, however long that lasts, so that it is
+ * <p>A server that is <em>awaited</em> is pinged while it is healthy and for as long as it fails, so that it is
  * probed within a fraction of a second of its return. That it still fails is told at the poll rhythm only.
  */
 public final class Prober {
@@ -191,7 +191,11 @@ public final class Prober {
     }
 
     private Behavior<Command> onProbeOverdue(ProberState state, ProbeOverdue overdue, long attempt) {
-        if (overdue.attempt() == attempt && state.isPulsed()) {
+        // A probe of a distant server takes many round trips, so only a single late reply counts.
+        Duration left = calls.silence().map(settings.probeTimeout()::minus).orElse(Duration.ZERO);
+        if (overdue.attempt() == attempt && left.toMillis() > 0) {
+            timers.startSingleTimer(overdue, left);
+        } else if (overdue.attempt() == attempt && state.isPulsed()) {
             calls.close();
         } else if (overdue.attempt() == attempt) {
             // A recovery of its source must not wait for one that does not answer in time.
@@ -248,7 +252,8 @@ public final class Prober {
     }
 
     private boolean isEager(ProberState state) {
-        return state.isPulsed() && state.failures() <= settings.eagerRetries();
+        return (state.isPulsed() && state.failures() <= settings.eagerRetries())
+                || (state.isAwaited() && !state.isFailing());
     }
 
     private ProberState armPulse(ProberState state) {

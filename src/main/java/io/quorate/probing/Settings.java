@@ -7,8 +7,8 @@ import java.time.Duration;
  *
  * @param pollPeriod between two full probes of a server ({@code InstancePollSeconds})
  * @param pulsePeriod between two pulses of a server that others replicate from ({@code PulseMilliseconds})
- * @param pulseTimeout how long a pulse may take, connecting included ({@code PulseTimeoutMilliseconds})
- * @param probeTimeout how long a full probe of a pulsed server may take before the server counts as not answering;
+ * @param pulseTimeout how long a pulse waits for each reply ({@code PulseTimeoutMilliseconds})
+ * @param probeTimeout how long a full probe of a pulsed server waits for a reply before the server counts as not answering;
  *     others get what the gateway allows
  * @param eagerRetries how many times a pulsed server that fails is tried again at the pulse rhythm before the poll
  *     rhythm is enough

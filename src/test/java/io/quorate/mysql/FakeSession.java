@@ -14,6 +14,8 @@ final class FakeSession implements Session {
     /** One list for each round trip. */
     final List<List<String>> sent = new ArrayList<>();
 
+    final List<String> blocked = new ArrayList<>();
+
     private final Map<String, List<Row>> answers = new LinkedHashMap<>();
     private final Map<String, Integer> errors = new LinkedHashMap<>();
 
@@ -43,6 +45,11 @@ final class FakeSession implements Session {
     FakeSession fails(String beginning, int number) {
         errors.put(beginning, number);
         return this;
+    }
+
+    @Override
+    public List<String> blockedStatements() {
+        return blocked;
     }
 
     @Override

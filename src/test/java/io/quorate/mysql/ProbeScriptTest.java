@@ -4,8 +4,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.quorate.model.InstanceKey;
+import io.quorate.model.ProbeFailure;
 import io.quorate.model.ServerFlavor;
 import java.sql.SQLException;
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -108,5 +110,39 @@ class ProbeScriptTest {
                         Row.of("Variable_name", "MAXSCALE_VERSION", "Value", "1.4.3"));
         assertThat(new ProbeScript(KEY, looking).run(relay).version().isBinlogServer())
                 .isTrue();
+    }
+
+    @Test
+    void aBinaryLogBlockedWithoutSemiSyncFailsTheProbeAndIsNotQueriedAgain() {
+        session.blocked.add("SHOW MASTER STATUS");
+        assertThatThrownBy(() -> script.run(session))
+                .isInstanceOfSatisfying(
+                        SQLException.class,
+                        e -> assertThat(Failures.exception(KEY, e, false)
+                                        .failure()
+                                        .kind())
+                                .isEqualTo(ProbeFailure.Kind.TIMEOUT));
+        assertThat(session.sent).noneMatch(batch -> batch.contains("SHOW MASTER STATUS"));
+    }
+
+    @Test
+    void aBlockedStatementTakesAtMostThreeConnections() throws SQLException {
+        session.blocked.addAll(Collections.nCopies(3, "SHOW REPLICA STATUS"));
+        assertThatThrownBy(() -> script.run(session)).isInstanceOf(SQLException.class);
+        assertThatThrownBy(() -> script.readStatus(session)).isInstanceOf(SQLException.class);
+        assertThat(session.sent).noneMatch(batch -> batch.contains("SHOW REPLICA STATUS"));
+
+        session.blocked.clear();
+        assertThat(script.run(session).answered(Part.CHANNELS)).isTrue();
+    }
+
+    @Test
+    void aBlockedConfiguredQueryIsLeftOut() throws SQLException {
+        session.blocked.add("CALL lag()");
+        session.answers("SELECT 'dc1'", Row.of("dc", "dc1"));
+        Map<Question, String> queries = Map.of(Question.LAG, "CALL lag()", Question.DATA_CENTER, "SELECT 'dc1'");
+        Reading reading = new ProbeScript(KEY, Settings.Probing.DEFAULT.with(queries)).run(session);
+        assertThat(reading.userAnswers()).containsOnlyKeys(Question.DATA_CENTER);
+        assertThat(session.sent).noneMatch(batch -> batch.contains("CALL lag()"));
     }
 }

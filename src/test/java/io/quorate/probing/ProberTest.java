@@ -105,7 +105,7 @@ class ProberTest {
     void anAwaitedServerIsSeenSoonAfterItsReturn() {
         prober.tell(new Prober.SetAwaited(true));
         server.fail(ProbeFailure.Kind.REFUSED);
-        assertThat(untilTold()).isEqualTo(SETTINGS.pollPeriod());
+        assertThat(untilTold()).isEqualTo(SETTINGS.pulsePeriod());
         assertThat(untilTold()).as("silence is told at the poll rhythm").isEqualTo(SETTINGS.pollPeriod());
         assertThat(server.pings).as("asked meanwhile").hasValueGreaterThan(1);
         server.answer();

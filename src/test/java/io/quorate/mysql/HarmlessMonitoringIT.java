@@ -1,0 +1,216 @@
+package io.quorate.mysql;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import akka.actor.testkit.typed.javadsl.ActorTestKit;
+import io.quorate.model.InstanceKey;
+import io.quorate.model.Observation;
+import io.quorate.model.ReplicationLag;
+import io.quorate.model.Secret;
+import io.quorate.probing.Prober;
+import io.quorate.sandbox.SandboxServer;
+import io.quorate.sandbox.ServerDistribution;
+import io.quorate.sandbox.ServerSpec;
+import io.quorate.sandbox.StallableLink;
+import io.quorate.sandbox.TestServers;
+import java.sql.Connection;
+import java.sql.SQLException;
+import java.time.Duration;
+import java.time.InstantSource;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.Predicate;
+import org.awaitility.Awaitility;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Test;
+
+/** What monitoring leaves behind on servers that are stalled, distant or locked. */
+class HarmlessMonitoringIT {
+
+    private static final Duration PATIENCE = Duration.ofSeconds(40);
+    private static final ServerDistribution VERSION = ServerDistribution.MYSQL_8_0;
+
+    @SuppressWarnings("NullAway.Init") // set before the first test
+    private static SandboxServer server;
+
+    @BeforeAll
+    static void start() {
+        server = TestServers.sandbox(VERSION).start(ServerSpec.of(VERSION).with("max-connect-errors=5"));
+        server.execute(
+                "CREATE DATABASE IF NOT EXISTS meta",
+                "CREATE TABLE meta.beat (seconds INT PRIMARY KEY)",
+                "INSERT INTO meta.beat VALUES (1)");
+    }
+
+    @AfterAll
+    static void stop() {
+        server.close();
+    }
+
+    @Test
+    void aStalledServerCountsNoConnectErrorAndCanBeFencedAfterwards() throws ServerException {
+        ServerGateways gateways = new JdbcServerGateways(ServerLab.settings(), InstantSource.system());
+        long aborted = status("Aborted_connects");
+        long connections = status("Connections");
+        server.pause();
+        try {
+            for (int i = 0; i < 30; i++) {
+                try (ServerGateway gateway = gateways.forProbing(server.key())) {
+                    assertThatThrownBy(() -> gateway.ping(Duration.ofMillis(50)))
+                            .isInstanceOf(ServerException.class);
+                }
+            }
+        } finally {
+            server.resume();
+        }
+        try (ServerGateway gateway = gateways.forOperations(server.key())) {
+            gateway.setReadOnly(true, true);
+            assertThat(gateway.readStatus().isReadOnly()).isTrue();
+            gateway.setReadOnly(false, false);
+        }
+        assertThat(status("Aborted_connects")).isEqualTo(aborted);
+        assertThat(status("Connections") - connections).isLessThan(12);
+    }
+
+    @Test
+    void aWrongPasswordAndAnUntrustedCertificateCauseFewFailedHandshakes() throws ServerException {
+        long before = status("Ssl_accepts");
+        try (ServerGateway gateway =
+                ServerLab.probing(server.key(), Settings.withAccount(ServerLab.USER, Secret.of("wrong")))) {
+            server.execute("SET GLOBAL max_connect_errors = 100");
+            for (int i = 0; i < 30; i++) {
+                assertThatThrownBy(gateway::probe).isInstanceOf(ServerException.class);
+            }
+        } finally {
+            server.execute("TRUNCATE performance_schema.host_cache", "SET GLOBAL max_connect_errors = 5");
+        }
+        assertThat(status("Ssl_accepts") - before).isBetween(1L, 20L);
+    }
+
+    @Test
+    void aDistantPrimaryIsHealthyAgainAfterAPause() {
+        try (StallableLink link = StallableLink.to(server.port())) {
+            link.slowBy(Duration.ofMillis(150));
+            try (Monitor monitor = new Monitor(new InstanceKey("127.0.0.1", link.port()), withLagQuery("SELECT 1"))) {
+                monitor.await(Observation::isLastCheckValid);
+                link.stall();
+                monitor.await(seen -> seen.failure().isPresent());
+                link.resume();
+                monitor.await(Observation::isLastCheckValid);
+            }
+        }
+    }
+
+    @Test
+    void noTransactionStaysOpen() throws ServerException {
+        for (String query : List.of(
+                "SELECT seconds FROM meta.beat", "SELECT seconds FROM meta.beat; BEGIN; SELECT * FROM meta.beat")) {
+            server.execute("UPDATE meta.beat SET seconds = 1", "SET GLOBAL autocommit = 0");
+            try (ServerGateway gateway = ServerLab.probing(server.key(), withLagQuery(query))) {
+                gateway.probe();
+                server.execute("UPDATE meta.beat SET seconds = 7", "COMMIT");
+                assertThat(gateway.probe().lag()).isEqualTo(ReplicationLag.ofSeconds(7));
+                assertThat(server.queryOne(
+                                "SELECT COUNT(*) FROM information_schema.innodb_trx WHERE trx_mysql_thread_id > 0"))
+                        .contains("0");
+            } finally {
+                server.execute("SET GLOBAL autocommit = 1");
+            }
+        }
+    }
+
+    @Test
+    void aBlockedBinaryLogCostsOneConnectionAndShowsWaitingCommits() {
+        ExecutorService clients = Executors.newCachedThreadPool();
+        ServerSpec spec = ServerSpec.of(ServerDistribution.MYSQL_8_4)
+                .with(
+                        "plugin-load-add=semisync_master.so",
+                        "rpl-semi-sync-master-enabled=ON",
+                        "rpl-semi-sync-master-timeout=3600000");
+        try (SandboxServer locked = TestServers.sandbox(spec.distribution()).start(spec)) {
+            clients.execute(() -> runBlocked(locked, "CREATE DATABASE waits"));
+            Awaitility.await().atMost(PATIENCE).until(() -> sessions(locked, "state LIKE '%semi-sync ACK%'") == 1);
+            clients.execute(() -> runBlocked(locked, "FLUSH BINARY LOGS"));
+            Awaitility.await().atMost(PATIENCE).until(() -> sessions(locked, "info = 'FLUSH BINARY LOGS'") == 1);
+            try (Monitor monitor = new Monitor(locked.key(), ServerLab.settings())) {
+                Observation seen = monitor.await(Observation::isLastCheckValid);
+                assertThat(seen.instance().orElseThrow().semiSync().keepsCommitsWaiting())
+                        .isTrue();
+                monitor.await(
+                        later -> later.isLastCheckValid() && !later.lastSeen().equals(seen.lastSeen()));
+                assertThat(sessions(locked, "info LIKE 'SHOW BINARY LOG STATUS%'"))
+                        .isEqualTo(1);
+
+                locked.execute("SET GLOBAL rpl_semi_sync_master_enabled = OFF");
+                monitor.await(later -> !later.instance()
+                        .orElseThrow()
+                        .binaryLog()
+                        .coordinates()
+                        .isEmpty());
+            }
+        } finally {
+            clients.shutdownNow();
+        }
+    }
+
+    private static void runBlocked(SandboxServer on, String sql) {
+        try (Connection connection = on.connect();
+                var statement = connection.createStatement()) {
+            statement.execute(sql);
+        } catch (SQLException e) {
+            throw new IllegalStateException(e);
+        }
+    }
+
+    private static int sessions(SandboxServer on, String condition) {
+        return Integer.parseInt(on.queryOne("SELECT COUNT(*) FROM information_schema.processlist WHERE " + condition)
+                .orElseThrow());
+    }
+
+    private static long status(String name) {
+        return Long.parseLong(server.queryColumn("SHOW GLOBAL STATUS LIKE '" + name + "'", "Value")
+                .orElseThrow());
+    }
+
+    private static Settings withLagQuery(String query) {
+        return ServerLab.settings().with(Settings.Probing.DEFAULT.with(Map.of(Question.LAG, query)));
+    }
+
+    /** A primary's prober with the default timeouts. */
+    private static final class Monitor implements AutoCloseable {
+        private final ActorTestKit kit = ActorTestKit.create();
+        private final AtomicReference<Observation> latest;
+
+        Monitor(InstanceKey key, Settings settings) {
+            latest = new AtomicReference<>(Observation.unprobed(key));
+            var defaults = io.quorate.probing.Settings.DEFAULT;
+            var frequent = new io.quorate.probing.Settings(
+                    Duration.ofMillis(500),
+                    defaults.pulsePeriod(),
+                    defaults.pulseTimeout(),
+                    defaults.probeTimeout(),
+                    defaults.eagerRetries());
+            kit.spawn(Prober.create(
+                            ServerLab.probing(key, settings),
+                            latest::set,
+                            frequent,
+                            call -> new Thread(call).start(),
+                            InstantSource.system()))
+                    .tell(new Prober.SetPulsed(true));
+        }
+
+        Observation await(Predicate<Observation> condition) {
+            return Awaitility.await().atMost(PATIENCE).until(latest::get, condition);
+        }
+
+        @Override
+        public void close() {
+            kit.shutdownTestKit();
+        }
+    }
+}
