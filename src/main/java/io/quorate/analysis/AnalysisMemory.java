@@ -27,6 +27,7 @@ public final class AnalysisMemory {
     private final Map<InstanceKey, WriteFailures> writes;
     private final Standstills standstills;
     private final TurnedAway turnedAway;
+    private final SourceHistory sources;
 
     private AnalysisMemory(
             Instant startedAt,
@@ -34,13 +35,15 @@ public final class AnalysisMemory {
             FrozenCoordinates frozen,
             Map<InstanceKey, WriteFailures> writes,
             Standstills standstills,
-            TurnedAway turnedAway) {
+            TurnedAway turnedAway,
+            SourceHistory sources) {
         this.startedAt = startedAt;
         this.threads = threads;
         this.frozen = frozen;
         this.writes = writes;
         this.standstills = standstills;
         this.turnedAway = turnedAway;
+        this.sources = sources;
     }
 
     /**
@@ -50,11 +53,22 @@ public final class AnalysisMemory {
      */
     public static AnalysisMemory startingAt(Instant processStart) {
         return new AnalysisMemory(
-                processStart, Map.of(), FrozenCoordinates.NONE, Map.of(), Standstills.NONE, TurnedAway.NONE);
+                processStart,
+                Map.of(),
+                FrozenCoordinates.NONE,
+                Map.of(),
+                Standstills.NONE,
+                TurnedAway.NONE,
+                SourceHistory.NONE);
     }
 
     /** With the observations of this topology; servers that are not in it are forgotten. */
     public AnalysisMemory after(Topology topology) {
+        return after(topology, ClusterContext.NONE);
+    }
+
+    /** The same, with what is known of the cluster beyond this topology. */
+    public AnalysisMemory after(Topology topology, ClusterContext context) {
         Map<InstanceKey, ThreadHistory> changed = null;
         int known = 0;
         for (Member member : topology.members()) {
@@ -71,16 +85,18 @@ public final class AnalysisMemory {
         Map<InstanceKey, WriteFailures> writesNow = writesIn(topology);
         Standstills standstillsNow = standstills.after(topology);
         TurnedAway turnedAwayNow = turnedAway.after(topology);
+        SourceHistory sourcesNow = sources.after(topology, context);
         if (known != after.size()) {
             after = withoutThoseGone(after, topology);
         } else if (changed == null
                 && frozenNow.equals(frozen)
                 && writesNow == writes
                 && standstillsNow == standstills
-                && turnedAwayNow == turnedAway) {
+                && turnedAwayNow == turnedAway
+                && sourcesNow.equals(sources)) {
             return this;
         }
-        return new AnalysisMemory(startedAt, after, frozenNow, writesNow, standstillsNow, turnedAwayNow);
+        return new AnalysisMemory(startedAt, after, frozenNow, writesNow, standstillsNow, turnedAwayNow, sourcesNow);
     }
 
     /** With what came of a write; itself when that is no news. */
@@ -95,7 +111,7 @@ public final class AnalysisMemory {
         } else {
             next.remove(trial.key());
         }
-        return new AnalysisMemory(startedAt, threads, frozen, Map.copyOf(next), standstills, turnedAway);
+        return new AnalysisMemory(startedAt, threads, frozen, Map.copyOf(next), standstills, turnedAway, sources);
     }
 
     private Map<InstanceKey, WriteFailures> writesIn(Topology topology) {
@@ -131,6 +147,10 @@ public final class AnalysisMemory {
     /** When this node's process began to probe. */
     public Instant startedAt() {
         return startedAt;
+    }
+
+    SourceHistory sources() {
+        return sources;
     }
 
     /** The binary logs that stand still. */

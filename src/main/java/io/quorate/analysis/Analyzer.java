@@ -84,6 +84,8 @@ public final class Analyzer {
                 || facts.replicas().count() > 0
                 || facts.isFailingToConnect()
                 || facts.isOutOfConnections()
+                || facts.isWritableReplica()
+                || facts.isOneOfSeveralWriters()
                 || facts.standstill().isPresent();
     }
 

@@ -14,8 +14,12 @@ import java.util.List;
  *     FailureConfirmationSeconds})
  * @param witnesses replicas that must have lost their connection to the server, or all that answer where those are fewer;
  *     1 or more ({@code FailureConfirmationReplicas})
+ * @param stall how long a primary that may still acknowledge commits must be silent ({@code PrimaryStallSeconds}); see
+ *     {@link StallPolicy}
  */
-public record Confirmation(int attempts, Duration window, int witnesses) {
+public record Confirmation(int attempts, Duration window, int witnesses, Duration stall) {
+
+    private static final Duration DEFAULT_STALL = Duration.ofSeconds(8);
 
     /** As soon as it is certain. */
     public static final Confirmation DEFAULT = new Confirmation(1, Duration.ZERO, 1);
@@ -23,11 +27,35 @@ public record Confirmation(int attempts, Duration window, int witnesses) {
     /** A busy server, or a lost packet, leaves one question unanswered; a refused connection is an answer. */
     private static final int ATTEMPTS_IN_SILENCE = 2;
 
+    /** With the default wait for a silent primary. */
+    public Confirmation(int attempts, Duration window, int witnesses) {
+        this(attempts, window, witnesses, DEFAULT_STALL);
+    }
+
     public Confirmation {
+        if (stall.isNegative()) {
+            throw new IllegalArgumentException("PrimaryStallSeconds must be 0 or more, not " + stall);
+        }
         if (attempts < 1 || witnesses < 1 || window.isNegative()) {
             throw new IllegalArgumentException("a failure is confirmed by 1 or more attempts, 1 or more replicas and a"
                     + " time of 0 or more, not by " + attempts + ", " + witnesses + " and " + window);
         }
+    }
+
+    public Confirmation withAttempts(int value) {
+        return new Confirmation(value, window, witnesses, stall);
+    }
+
+    public Confirmation withWindow(Duration value) {
+        return new Confirmation(attempts, value, witnesses, stall);
+    }
+
+    public Confirmation withWitnesses(int value) {
+        return new Confirmation(attempts, window, value, stall);
+    }
+
+    public Confirmation withStall(Duration value) {
+        return new Confirmation(attempts, window, witnesses, value);
     }
 
     /** @param isRefused whether the host said that nobody listens there */

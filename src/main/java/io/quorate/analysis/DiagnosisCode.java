@@ -72,6 +72,21 @@ public enum DiagnosisCode {
             null,
             "unreachable for us, not for some of its replicas"),
 
+    PRIMARY_IDENTITY_CHANGED(
+            "MasterIdentityChanged",
+            CRITICAL,
+            Subject.PRIMARY,
+            DETECT,
+            null,
+            "reachable, but reinitialized, restored or replaced: it lacks history that its replicas received from it"),
+    MULTIPLE_WRITABLE_PRIMARIES(
+            "MultipleWriteableMasters",
+            CRITICAL,
+            Subject.PRIMARY,
+            DETECT,
+            null,
+            "writable, and so is another primary or co-primary of the same cluster"),
+
     LOCKED_SEMI_SYNC_PRIMARY(
             "LockedSemiSyncMaster",
             CRITICAL,
@@ -255,6 +270,13 @@ public enum DiagnosisCode {
             DETECT,
             null,
             "reachable for us, but has refused others of late: it has as many connections as it may have"),
+    WRITABLE_REPLICA(
+            "WriteableReplica",
+            WARNING,
+            Subject.REPLICA,
+            SHOW,
+            null,
+            "a replica with `read_only` off: writes to it become errant transactions"),
     DEAD_GROUP_MEMBER_WITH_REPLICAS(
             "DeadReplicationGroupMemberWithReplicas",
             CRITICAL,

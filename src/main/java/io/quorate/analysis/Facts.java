@@ -208,6 +208,25 @@ public final class Facts {
         return member.instance().map(Instance::isReadOnly).orElse(false);
     }
 
+    /** Whether it replicates from a source and accepts client writes. Co-primaries and group members may do both. */
+    public boolean isWritableReplica() {
+        return isValid() && !hasNoSource() && !isReadOnly() && !isCoPrimary() && !isGroupMember() && !isBinlogServer();
+    }
+
+    /** The cluster's other writable primaries and co-primaries. */
+    public List<InstanceKey> otherWriters() {
+        return memory.sources().writers().otherThan(key());
+    }
+
+    boolean isOneOfSeveralWriters() {
+        return isValid() && memory.sources().writers().isOneOfSeveral(key());
+    }
+
+    /** Whether the server at this address is not the primary that its replicas know. */
+    boolean hasChangedIdentity() {
+        return isValid() && memory.sources().identities().changed().contains(key());
+    }
+
     public int depth() {
         return member.depth();
     }

@@ -37,6 +37,9 @@ final class Judge {
         if (code == DiagnosisCode.REFUSES_CLIENTS && facts.subject() == Subject.PRIMARY) {
             return ofOneThatRefusesClients(facts);
         }
+        if (code == DiagnosisCode.NO_WRITABLE_PRIMARY && !facts.otherWriters().isEmpty()) {
+            return Actionability.detectionOnly("The cluster already has a writable primary: " + facts.otherWriters());
+        }
         return switch (code.handling()) {
             case SHOW -> Actionability.none("Nothing is done about this code");
             case DETECT ->

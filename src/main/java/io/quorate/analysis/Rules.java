@@ -1,6 +1,9 @@
 package io.quorate.analysis;
 
 import static io.quorate.analysis.DiagnosisCode.*;
+import static io.quorate.analysis.DiagnosisCode.MULTIPLE_WRITABLE_PRIMARIES;
+import static io.quorate.analysis.DiagnosisCode.PRIMARY_IDENTITY_CHANGED;
+import static io.quorate.analysis.DiagnosisCode.WRITABLE_REPLICA;
 import static io.quorate.analysis.Rule.rule;
 
 import io.quorate.model.Amount;
@@ -48,6 +51,7 @@ final class Rules {
     static List<Rule> rows() {
         return Stream.of(
                         full(),
+                        roles(),
                         primaryGone(),
                         primaryUnreachable(),
                         semiSync(),
@@ -68,6 +72,33 @@ final class Rules {
                 .before(EnumSet.complementOf(EnumSet.of(TOO_MANY_CONNECTIONS)))
                 .when(f -> !f.isValid() && f.isOutOfConnections())
                 .says("The server lives and takes no connection: it has too many"));
+    }
+
+    // ---- a server whose state does not fit its role
+
+    private static List<Rule> roles() {
+        Set<DiagnosisCode> aboutLinks = union(union(ABOUT_REPLICAS_OF_PRIMARY, CO_PRIMARY), INTERMEDIATE, OWN_LINK);
+        return List.of(
+                rule(PRIMARY_IDENTITY_CHANGED)
+                        .before(MULTIPLE_WRITABLE_PRIMARIES)
+                        .before(SEMI_SYNC)
+                        .when(primary(Facts::hasChangedIdentity))
+                        .says(
+                                "The server at the primary's address lacks history that its replicas received from it; restore its"
+                                        + " data, or replace it with force-master-failover"),
+                rule(MULTIPLE_WRITABLE_PRIMARIES)
+                        .before(aboutLinks)
+                        .when(Rules::isReportedAsOneOfSeveralWriters)
+                        .says(f -> "The cluster has other writable primaries: " + f.otherWriters()
+                                + "; set all but one read-only"),
+                rule(WRITABLE_REPLICA)
+                        .when(Facts::isWritableReplica)
+                        .says("A replica accepts writes: read_only is off"));
+    }
+
+    /** Must not hide a failure that a recovery repairs. */
+    private static boolean isReportedAsOneOfSeveralWriters(Facts f) {
+        return f.isOneOfSeveralWriters() && !f.isOutOfConnections();
     }
 
     // ---- a primary that does not answer
@@ -146,6 +177,7 @@ final class Rules {
         Set<DiagnosisCode> others = union(CO_PRIMARY, OWN_LINK);
         return List.of(
                 rule(PRIMARY_CANNOT_WRITE)
+                        .before(MULTIPLE_WRITABLE_PRIMARIES)
                         .before(ABOUT_REPLICAS_OF_PRIMARY)
                         .before(others)
                         .when(primary(f -> f.isValid() && f.isUnableToWrite()))
@@ -273,6 +305,7 @@ final class Rules {
                         .when(single(f -> f.isBinlogServer() && f.isFailingToConnect()))
                         .says("A binlog server cannot connect to its source"),
                 rule(REFUSES_CLIENTS)
+                        .before(WRITABLE_REPLICA)
                         .when(single(f -> f.isValid() && f.isOutOfConnections()))
                         .says("The server answers us and has refused others: it has too many connections"),
                 rule(STUCK_REPLICA)

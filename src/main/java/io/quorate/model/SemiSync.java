@@ -17,6 +17,7 @@ import java.time.Duration;
  * @param replicaEnabled asked to acknowledge
  * @param replicaActive really acknowledging
  * @param priority what {@code DetectSemiSyncEnforcedQuery} says; 0 means asynchronous
+ * @param isLossless whether the wait point is {@code AFTER_SYNC}: a commit stays invisible until a replica acknowledges it
  */
 public record SemiSync(
         boolean isAvailable,
@@ -29,7 +30,36 @@ public record SemiSync(
         int waitingCommits,
         boolean replicaEnabled,
         boolean replicaActive,
-        int priority) {
+        int priority,
+        boolean isLossless) {
+
+    /** With an unknown wait point, which does not count as lossless. */
+    public SemiSync(
+            boolean isAvailable,
+            boolean sourceEnabled,
+            boolean sourceActive,
+            Duration sourceTimeout,
+            int waitForReplicas,
+            boolean waitsAlone,
+            int sourceClients,
+            int waitingCommits,
+            boolean replicaEnabled,
+            boolean replicaActive,
+            int priority) {
+        this(
+                isAvailable,
+                sourceEnabled,
+                sourceActive,
+                sourceTimeout,
+                waitForReplicas,
+                waitsAlone,
+                sourceClients,
+                waitingCommits,
+                replicaEnabled,
+                replicaActive,
+                priority,
+                false);
+    }
 
     public static final SemiSync NONE =
             new SemiSync(false, false, false, Duration.ZERO, 0, true, 0, 0, false, false, 0);
@@ -60,6 +90,7 @@ public record SemiSync(
                 waitingCommits,
                 replicaEnabled,
                 replicaActive,
-                newPriority);
+                newPriority,
+                isLossless);
     }
 }

@@ -36,7 +36,10 @@ final class SemiSyncReader {
                 (int) values.numberOrZero("rpl_semi_sync_source_wait_sessions", "rpl_semi_sync_master_wait_sessions"),
                 variables.isYes("rpl_semi_sync_replica_enabled", "rpl_semi_sync_slave_enabled"),
                 values.isYes("rpl_semi_sync_replica_status", "rpl_semi_sync_slave_status"),
-                priority);
+                priority,
+                variables
+                        .textOrEmpty("rpl_semi_sync_source_wait_point", "rpl_semi_sync_master_wait_point")
+                        .equals("AFTER_SYNC"));
     }
 
     /** MariaDB always waits for one and has no variable for it. */

@@ -1,6 +1,5 @@
 package io.quorate.policy;
 
-import io.quorate.analysis.Confirmation;
 import io.quorate.model.ClusterFilter;
 import io.quorate.operations.plan.SemiSyncRule;
 import io.quorate.recovery.plan.KindRule;
@@ -157,10 +156,7 @@ public enum Setting {
             List.of("FailureConfirmationAttempts"),
             Form.COUNT,
             (policy, cluster) -> policy.analysis().confirmation().attempts(),
-            (policy, attempts) -> policy.with(new Confirmation(
-                    attempts,
-                    policy.analysis().confirmation().window(),
-                    policy.analysis().confirmation().witnesses()))),
+            (policy, attempts) -> policy.with(policy.analysis().confirmation().withAttempts(attempts))),
 
     CONFIRMATION_WINDOW(
             "confirmationSeconds",
@@ -168,10 +164,7 @@ public enum Setting {
             List.of("FailureConfirmationSeconds"),
             Form.SECONDS,
             (policy, cluster) -> policy.analysis().confirmation().window(),
-            (policy, window) -> policy.with(new Confirmation(
-                    policy.analysis().confirmation().attempts(),
-                    window,
-                    policy.analysis().confirmation().witnesses()))),
+            (policy, window) -> policy.with(policy.analysis().confirmation().withWindow(window))),
 
     CONFIRMATION_REPLICAS(
             "confirmationReplicas",
@@ -179,10 +172,15 @@ public enum Setting {
             List.of("FailureConfirmationReplicas"),
             Form.COUNT,
             (policy, cluster) -> policy.analysis().confirmation().witnesses(),
-            (policy, witnesses) -> policy.with(new Confirmation(
-                    policy.analysis().confirmation().attempts(),
-                    policy.analysis().confirmation().window(),
-                    witnesses))),
+            (policy, witnesses) -> policy.with(policy.analysis().confirmation().withWitnesses(witnesses))),
+
+    STALL(
+            "stallSeconds",
+            "How long a silent primary that may still acknowledge commits is waited for before it is replaced.",
+            List.of("PrimaryStallSeconds"),
+            Form.SECONDS,
+            (policy, cluster) -> policy.analysis().confirmation().stall(),
+            (policy, stall) -> policy.with(policy.analysis().confirmation().withStall(stall))),
 
     ON_RETURN(
             "onReturn",

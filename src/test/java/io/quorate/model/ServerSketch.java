@@ -99,6 +99,9 @@ final class ServerSketch {
     boolean semiSyncSource;
     boolean semiSyncActive;
     int waitFor = 1;
+    Duration semiSyncTimeout = Duration.ofSeconds(10);
+    boolean afterSync = true;
+    boolean waitsWithoutReplicas = true;
     int clients;
     int waitingCommits;
     boolean semiSyncReplica;
@@ -315,14 +318,15 @@ final class ServerSketch {
                 available,
                 semiSyncSource,
                 semiSyncActive,
-                available ? Duration.ofSeconds(10) : Duration.ZERO,
+                available ? semiSyncTimeout : Duration.ZERO,
                 available ? waitFor : 0,
-                true,
+                waitsWithoutReplicas,
                 clients,
                 waitingCommits,
                 semiSyncReplica,
                 semiSyncReplica,
-                priority);
+                priority,
+                available && afterSync);
     }
 
     private boolean isSecondary() {

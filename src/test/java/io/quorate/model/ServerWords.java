@@ -153,6 +153,9 @@ final class ServerWords {
         flag("semi-sync-source", s -> s.semiSyncSource = true);
         flag("semi-sync-active", s -> s.semiSyncActive = s.semiSyncSource = true);
         flag("semi-sync-replica", s -> s.semiSyncReplica = true);
+        value("semi-sync-timeout", (s, v) -> s.semiSyncTimeout = span(v));
+        flag("after-commit", s -> s.afterSync = false);
+        flag("no-wait-without-replicas", s -> s.waitsWithoutReplicas = false);
         value("wait", (s, v) -> s.waitFor = Integer.parseInt(v));
         value("waiting", (s, v) -> s.waitingCommits = Integer.parseInt(v));
         value("clients", (s, v) -> s.clients = Integer.parseInt(v));

@@ -47,6 +47,7 @@ class SettingTest {
             Map.entry(Setting.CONFIRMATION_ATTEMPTS, "4"),
             Map.entry(Setting.CONFIRMATION_WINDOW, "20"),
             Map.entry(Setting.CONFIRMATION_REPLICAS, "2"),
+            Map.entry(Setting.STALL, "3"),
             Map.entry(Setting.ON_RETURN, "attach"),
             Map.entry(Setting.HOOK_SET, "payments"),
             Map.entry(Setting.CREDENTIAL_SET, "payments"));

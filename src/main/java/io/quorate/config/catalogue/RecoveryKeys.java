@@ -40,6 +40,10 @@ final class RecoveryKeys {
                     .says("How many replicas must themselves have lost their connection to a dead server before it is"
                             + " replaced, or all that answer where those are fewer. One that was stopped does not"
                             + " count."),
+            count("PrimaryStallSeconds", 8)
+                    .from(Origin.QUORATE)
+                    .says("How long a silent primary is waited for before it is replaced. Does not apply to a refused"
+                            + " connection, or where lossless semi-sync keeps the primary from acknowledging commits."),
             patterns("RecoveryIgnoreHostnameFilters")
                     .says("Servers whose failure is not looked at; on the host name without port."),
             clusterFilters("RecoverMasterClusterFilters")

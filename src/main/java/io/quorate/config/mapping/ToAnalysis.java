@@ -31,6 +31,7 @@ public final class ToAnalysis {
         return new Confirmation(
                 c.integer("FailureConfirmationAttempts"),
                 c.duration("FailureConfirmationSeconds"),
-                c.integer("FailureConfirmationReplicas"));
+                c.integer("FailureConfirmationReplicas"),
+                c.duration("PrimaryStallSeconds"));
     }
 }

@@ -91,6 +91,7 @@ class CatalogueTest {
                         "FailureConfirmationAttempts=1",
                         "FailureConfirmationSeconds=0",
                         "FailureConfirmationReplicas=1",
+                        "PrimaryStallSeconds=8",
                         "ProbeTimeoutSeconds=0",
                         "PulseMilliseconds=100",
                         "PulseTimeoutMilliseconds=400",

@@ -1,0 +1,19 @@
+package io.quorate.analysis;
+
+import io.quorate.model.InstanceKey;
+import io.quorate.model.Member;
+import io.quorate.model.ServerIdentity;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Function;
+
+/**
+ * What is known of a cluster beyond the probes of one topology.
+ *
+ * @param elsewhere servers of the cluster that no replication link connects to this topology
+ * @param storedIdentity a server's identity according to the replicated state
+ */
+public record ClusterContext(List<Member> elsewhere, Function<InstanceKey, Optional<ServerIdentity>> storedIdentity) {
+
+    public static final ClusterContext NONE = new ClusterContext(List.of(), key -> Optional.empty());
+}

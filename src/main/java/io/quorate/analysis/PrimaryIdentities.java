@@ -1,0 +1,69 @@
+package io.quorate.analysis;
+
+import io.quorate.model.Instance;
+import io.quorate.model.InstanceKey;
+import io.quorate.model.Member;
+import io.quorate.model.ServerIdentity;
+import io.quorate.model.Topology;
+import io.quorate.model.gtid.GtidSet;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.Function;
+
+/**
+ * The server that replicas know at each primary's address. Immutable. A different server at that address is accepted once
+ * no replica below it holds history that it lacks.
+ *
+ * @param changed addresses at which a different server answers
+ */
+record PrimaryIdentities(Map<InstanceKey, ServerIdentity> known, Set<InstanceKey> changed) {
+
+    static final PrimaryIdentities NONE = new PrimaryIdentities(Map.of(), Set.of());
+
+    /** @param stored identities recorded before this node started */
+    PrimaryIdentities after(Topology topology, Function<InstanceKey, Optional<ServerIdentity>> stored) {
+        Map<InstanceKey, ServerIdentity> next = new HashMap<>();
+        Set<InstanceKey> different = new HashSet<>();
+        for (Member member : topology.members()) {
+            InstanceKey key = member.key();
+            if (member.depth() > 0 || member.instance().isEmpty()) {
+                continue;
+            }
+            Instance now = member.instance().get();
+            ServerIdentity before = Optional.ofNullable(known.get(key))
+                    .or(() -> stored.apply(key))
+                    .orElseGet(() -> ServerIdentity.of(now));
+            next.put(key, before);
+            if (!member.isLastCheckValid()) {
+                continue;
+            }
+            List<Instance> replicas = topology.replicasOf(key).stream()
+                    .flatMap(replica -> replica.instance().stream())
+                    .toList();
+            if (before.isContinuedBy(now)) {
+                next.put(key, ServerIdentity.of(now));
+            } else if (replicas.stream().anyMatch(replica -> holdsLostHistory(replica, before, now))) {
+                different.add(key);
+            } else if (replicas.stream().anyMatch(Instance::isReplicating)) {
+                next.put(key, ServerIdentity.of(now));
+            }
+        }
+        return new PrimaryIdentities(next, different);
+    }
+
+    private static boolean holdsLostHistory(Instance replica, ServerIdentity before, Instance now) {
+        Optional<GtidSet> missing = before.missingFrom(now);
+        if (missing.isEmpty()) {
+            // Without GTIDs only the receiver can tell that its position does not fit the new server.
+            return IoState.of(replica) == IoState.OTHER_ERROR || IoState.of(replica) == IoState.LOST_CONNECTION;
+        }
+        return ServerIdentity.of(replica)
+                .missingFrom(now)
+                .filter(extra -> extra.countBeyond(missing.get()) < extra.count())
+                .isPresent();
+    }
+}

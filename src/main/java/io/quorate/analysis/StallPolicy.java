@@ -1,0 +1,126 @@
+package io.quorate.analysis;
+
+import io.quorate.model.Instance;
+import io.quorate.model.InstanceKey;
+import io.quorate.model.Member;
+import io.quorate.model.Observation;
+import io.quorate.model.ProbeFailure;
+import io.quorate.model.SemiSync;
+import io.quorate.model.ThreadState;
+import io.quorate.model.Topology;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.Predicate;
+
+/**
+ * How long a silent primary is waited for. A stalled server may resume and acknowledge commits that its successor lacks, so
+ * the wait is skipped only where semi-sync rules that out once the reachable replicas are stopped.
+ *
+ * @param delay the least silence before a failover; collecting the replicas' evidence takes about two seconds in any case
+ */
+public record StallPolicy(Case kind, Duration delay) {
+
+    /** A semi-sync timeout of this length leaves time to fence the server before it falls back to asynchronous. */
+    private static final Duration NO_PRACTICAL_FALLBACK = Duration.ofHours(1);
+
+    /** Whether a replaced primary could acknowledge a commit, and why. */
+    public enum Case {
+        CANNOT_ACKNOWLEDGE(
+                "lossless semi-sync keeps the primary from acknowledging commits once its replicas are stopped"),
+        ASYNCHRONOUS("replication is asynchronous"),
+        NOT_LOSSLESS("the semi-sync wait point is not AFTER_SYNC"),
+        MAY_FALL_BACK(
+                "semi-sync may fall back to asynchronous: its timeout is under an hour, or wait_no_replica is OFF"),
+        UNCONTROLLED_REPLICAS("semi-sync replicas that Quorate cannot stop could acknowledge commits");
+
+        private final String reason;
+
+        Case(String reason) {
+            this.reason = reason;
+        }
+    }
+
+    /** The case that applies to this primary, healthy or not, according to the latest probes. */
+    public static StallPolicy of(Topology topology, InstanceKey primary, AnalysisSettings settings) {
+        return of(topology, primary, settings, Member::isLastCheckValid);
+    }
+
+    static StallPolicy of(
+            Topology topology, InstanceKey primary, AnalysisSettings settings, Predicate<Member> canBeStopped) {
+        Case kind = classify(topology, primary, canBeStopped);
+        Confirmation wanted = settings.confirmation();
+        boolean isWindowEnough =
+                kind == Case.CANNOT_ACKNOWLEDGE || wanted.window().compareTo(wanted.stall()) > 0;
+        return new StallPolicy(kind, isWindowEnough ? wanted.window() : wanted.stall());
+    }
+
+    /**
+     * The time before which an automatic recovery must not promote, given the replicas that it really stopped. Empty when the
+     * primary is not silent or cannot acknowledge commits any more.
+     *
+     * @param topology as diagnosed, before the recovery changed any server
+     * @param stopped replicas whose I/O thread is verified to be stopped; one that is still connecting is not
+     */
+    public static Optional<Instant> promoteNotBefore(
+            Topology topology, InstanceKey primary, Set<InstanceKey> stopped, AnalysisSettings settings) {
+        StallPolicy policy = of(topology, primary, settings, replica -> stopped.contains(replica.key()));
+        return topology.member(primary)
+                .map(Member::observation)
+                .filter(seen -> !policy.isFast() && isSilent(seen))
+                .flatMap(Observation::failingSince)
+                .map(since -> since.plus(policy.delay()));
+    }
+
+    static boolean isSilent(Observation seen) {
+        return seen.failure()
+                .filter(failure -> failure.kind() == ProbeFailure.Kind.TIMEOUT)
+                .isPresent();
+    }
+
+    /** Whether {@code PrimaryStallSeconds} is skipped. */
+    public boolean isFast() {
+        return kind == Case.CANNOT_ACKNOWLEDGE;
+    }
+
+    /** One clause for operators. */
+    public String reason() {
+        return kind.reason;
+    }
+
+    private static Case classify(Topology topology, InstanceKey primary, Predicate<Member> canBeStopped) {
+        SemiSync source = topology.member(primary).map(StallPolicy::semiSync).orElse(SemiSync.NONE);
+        if (!source.sourceEnabled() || !source.sourceActive() || source.waitForReplicas() < 1) {
+            return Case.ASYNCHRONOUS;
+        }
+        if (!source.isLossless()) {
+            return Case.NOT_LOSSLESS;
+        }
+        if (!source.waitsAlone() || source.sourceTimeout().compareTo(NO_PRACTICAL_FALLBACK) < 0) {
+            return Case.MAY_FALL_BACK;
+        }
+        return uncontrolled(source, topology.replicasOf(primary), canBeStopped) < source.waitForReplicas()
+                ? Case.CANNOT_ACKNOWLEDGE
+                : Case.UNCONTROLLED_REPLICAS;
+    }
+
+    /** Known replicas that cannot be stopped, plus the primary's semi-sync clients that are not monitored. */
+    private static long uncontrolled(SemiSync source, List<Member> replicas, Predicate<Member> canBeStopped) {
+        List<Member> acknowledging = replicas.stream()
+                .filter(replica ->
+                        semiSync(replica).replicaEnabled() || semiSync(replica).replicaActive())
+                .toList();
+        long knownClients = acknowledging.stream()
+                .flatMap(replica -> replica.instance().flatMap(Instance::channel).stream())
+                .filter(channel -> channel.ioThread() != ThreadState.STOPPED)
+                .count();
+        return acknowledging.stream().filter(canBeStopped.negate()).count()
+                + Math.max(0, source.sourceClients() - knownClients);
+    }
+
+    private static SemiSync semiSync(Member member) {
+        return member.instance().map(Instance::semiSync).orElse(SemiSync.NONE);
+    }
+}

@@ -1,0 +1,39 @@
+package io.quorate.model;
+
+import io.quorate.model.gtid.GtidSet;
+import java.util.Optional;
+
+/**
+ * What tells a server from another one at the same address.
+ *
+ * @param id {@code server_uuid}, or {@code server_id} where the server has no UUID
+ * @param history transactions that the server is known to have executed; empty when not known
+ */
+public record ServerIdentity(String id, Optional<GtidSet> history) {
+
+    public static ServerIdentity of(Instance server) {
+        return new ServerIdentity(
+                id(server.serverUuid(), server.serverId()),
+                server.gtid().executed().filter(set -> !set.isEmpty()));
+    }
+
+    public static String id(String serverUuid, long serverId) {
+        return serverUuid.isEmpty() ? Long.toString(serverId) : serverUuid;
+    }
+
+    /**
+     * Whether a later probe shows this server's data. History decides where it is known: a restore from a backup can keep
+     * the UUID, and a complete copy can get a new one.
+     */
+    public boolean isContinuedBy(Instance later) {
+        return history.isPresent()
+                ? missingFrom(later).isEmpty()
+                : id.equals(of(later).id());
+    }
+
+    /** The part of the history that the server lacks; empty when it lacks nothing. */
+    public Optional<GtidSet> missingFrom(Instance later) {
+        return history.map(known -> later.gtid().executed().map(known::subtract).orElse(known))
+                .filter(missing -> !missing.isEmpty());
+    }
+}
