@@ -1,0 +1,8 @@
+import js from '@eslint/js';
+import globals from 'globals';
+
+export default [
+  js.configs.recommended,
+  { languageOptions: { globals: globals.browser }, rules: { eqeqeq: 'error', 'no-eval': 'error' } },
+  { files: ['src/test/**', '.ci/**'], languageOptions: { globals: globals.node } },
+];
