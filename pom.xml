@@ -47,10 +47,17 @@
     <errorprone.version>2.42.0</errorprone.version>
     <nullaway.version>0.14.3</nullaway.version>
     <palantir.version>2.103.0</palantir.version>
-    <!-- Processes that run classes of integration tests at the same time; 1 for quiet surroundings. -->
+    <!-- Processes that run test classes at the same time; 1 for quiet surroundings. -->
     <test.forks>2</test.forks>
     <!-- What runs integration tests, but for those of groups of processes. -->
     <test.jvm>${java.home}/bin/java</test.jvm>
+    <!-- JUnit tag expression that selects integration tests; the profiles below widen it. -->
+    <test.tags>smoke</test.tags>
+    <test.skipUnit>${skipTests}</test.skipUnit>
+    <skipTests>false</skipTests>
+    <!-- Server versions for tests annotated with @EachVersion. -->
+    <quorate.versions>MYSQL_8_0</quorate.versions>
+    <classes.folder>classes</classes.folder>
     <lint>all,-processing,-serial,-options,-classfile,-try</lint>
   </properties>
 
@@ -348,6 +355,7 @@
 
   <build>
     <finalName>quorate</finalName>
+    <outputDirectory>${project.build.directory}/${classes.folder}</outputDirectory>
     <plugins>
       <plugin>
         <groupId>org.apache.maven.plugins</groupId>
@@ -440,7 +448,7 @@
         <executions>
           <execution>
             <id>format</id>
-            <phase>verify</phase>
+            <phase>validate</phase>
             <goals>
               <goal>check</goal>
             </goals>
@@ -453,6 +461,8 @@
         <version>3.6.1</version>
         <configuration>
           <argLine>-XX:+UseSerialGC -XX:TieredStopAtLevel=1</argLine>
+          <skipTests>${test.skipUnit}</skipTests>
+          <forkCount>${test.forks}</forkCount>
           <trimStackTrace>false</trimStackTrace>
         </configuration>
       </plugin>
@@ -463,6 +473,10 @@
         <configuration>
           <trimStackTrace>false</trimStackTrace>
           <classesDirectory>${project.build.outputDirectory}</classesDirectory>
+          <groups>${test.tags}</groups>
+          <systemPropertyVariables>
+            <quorate.versions>${quorate.versions}</quorate.versions>
+          </systemPropertyVariables>
         </configuration>
         <executions>
           <execution>
@@ -500,6 +514,8 @@
         <artifactId>maven-jar-plugin</artifactId>
         <version>3.5.0</version>
         <configuration>
+          <!-- The scripts in bin/ compare the age of the jars with that of the sources. -->
+          <forceCreation>true</forceCreation>
           <archive>
             <manifest>
               <addDefaultImplementationEntries>true</addDefaultImplementationEntries>
@@ -544,7 +560,7 @@
           <!-- Real servers for bin/quorate demo. Not on the class path: their resources have clashing names. -->
           <execution>
             <id>demo-servers</id>
-            <phase>prepare-package</phase>
+            <phase>pre-integration-test</phase>
             <goals>
               <goal>copy</goal>
             </goals>
@@ -597,6 +613,61 @@
   </build>
 
   <profiles>
+    <profile>
+      <!-- What the scripts in bin/ build: no tests, no lint. The separate folder keeps a later `mvn verify` from
+           treating unchecked classes as up to date. -->
+      <id>quick</id>
+      <properties>
+        <maven.test.skip>true</maven.test.skip>
+        <spotless.check.skip>true</spotless.check.skip>
+        <classes.folder>quick-classes</classes.folder>
+      </properties>
+      <build>
+        <plugins>
+          <plugin>
+            <groupId>org.apache.maven.plugins</groupId>
+            <artifactId>maven-compiler-plugin</artifactId>
+            <configuration>
+              <proc>none</proc>
+              <compilerArgs combine.self="override">
+                <arg>-XDstringConcat=inline</arg>
+              </compilerArgs>
+              <annotationProcessorPaths combine.self="override"/>
+            </configuration>
+          </plugin>
+        </plugins>
+      </build>
+    </profile>
+    <profile>
+      <!-- The integration tests that a plain `mvn verify` leaves out, except the long ones. -->
+      <id>integration</id>
+      <properties>
+        <test.tags>!smoke &amp; !long</test.tags>
+        <test.skipUnit>true</test.skipUnit>
+        <quorate.versions>MYSQL_8_0,MARIADB_11_4</quorate.versions>
+      </properties>
+    </profile>
+    <profile>
+      <!-- Every test, on the full version matrix. -->
+      <id>full</id>
+      <properties>
+        <test.tags>any() | none()</test.tags>
+        <quorate.versions>MYSQL_8_0,MYSQL_8_4,MYSQL_9,MARIADB_11_4</quorate.versions>
+      </properties>
+    </profile>
+    <profile>
+      <!-- A test that is named runs whatever its tags. -->
+      <id>named-test</id>
+      <activation>
+        <property>
+          <name>it.test</name>
+        </property>
+      </activation>
+      <properties>
+        <test.tags>any() | none()</test.tags>
+        <test.skipUnit>true</test.skipUnit>
+      </properties>
+    </profile>
     <profile>
       <!-- A lint that JDK 17 does not know; constructors of final classes that hand out `this` to Akka trip it. -->
       <id>newer-jdk</id>

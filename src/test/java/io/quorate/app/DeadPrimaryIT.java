@@ -9,6 +9,7 @@ import io.quorate.sandbox.ServerDistribution;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** A primary under load dies, or hangs: a replica takes its place, and nothing a replica received is lost. */
@@ -80,6 +81,7 @@ class DeadPrimaryIT {
 
     /** A replica that waits for the rest of a transaction takes a minute to stop, unless it is told that none will come. */
     @Test
+    @Tag("smoke")
     void aTransactionThatWasCutOffHoldsNobodyUp() {
         try (FailoverFixture fixture =
                 FailoverFixture.start(ServerDistribution.MYSQL_8_0, builder -> builder.replicas(2))) {

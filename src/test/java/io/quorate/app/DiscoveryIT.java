@@ -14,6 +14,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.stream.Collectors;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
@@ -23,6 +24,7 @@ class DiscoveryIT {
 
     @ParameterizedTest
     @EnumSource(names = {"MYSQL_8_0", "MARIADB_11_4"})
+    @Tag("smoke")
     void findsTheTopologyFromOneReplicaAndNoticesADeadPrimary(ServerDistribution distribution) {
         try (FailoverFixture fixture = FailoverFixture.chain(distribution)) {
             SandboxServer primary = fixture.primary();

@@ -16,6 +16,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** A replica takes over from a primary that is well, under load; or does not, and then nothing has happened. */
@@ -90,6 +91,7 @@ class PlannedTakeoverIT {
     }
 
     @Test
+    @Tag("smoke")
     void thePlainFormTakesTheOnlyReplicaAndLeavesTheOldPrimaryStopped() {
         try (FailoverFixture fixture =
                 FailoverFixture.start(ServerDistribution.MYSQL_8_0, builder -> builder.replicas(1))) {

@@ -6,6 +6,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import io.quorate.sandbox.ReplicaSpec;
 import io.quorate.sandbox.ServerDistribution;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Replicas are moved about by GTID under load, and nothing is lost or doubled. */
@@ -55,6 +56,7 @@ class RelocationIT {
     }
 
     @Test
+    @Tag("smoke")
     void movesManyReplicas() {
         try (RelocationFixture fixture =
                 RelocationFixture.start(ServerDistribution.MYSQL_8_0, builder -> builder.replicas(7))) {

@@ -3,6 +3,7 @@ package io.quorate.cluster;
 import java.util.List;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Three nodes of which some die without warning or are restarted, while clients work. */
@@ -54,6 +55,7 @@ class CrashIT {
     }
 
     @Test
+    @Tag("smoke")
     void allNodesKilledAtOnceComeBackWithEverything() {
         try (Trial trial = Trial.begin(GROUP, "all-killed")) {
             GROUP.nodes().forEach(node -> node.process().destroyForcibly());

@@ -20,6 +20,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.StreamSupport;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -37,6 +38,7 @@ class LeaderDiesDuringRecoveryIT {
 
     @ParameterizedTest(name = "after a step that says \"{0}\"")
     @ValueSource(strings = {"begins on", "stop the I/O thread", "forget its source", "replicate from"})
+    @Tag("smoke")
     void theNextLeaderEndsTheRecovery(String step) throws IOException, InterruptedException {
         ServerDistribution distribution = ServerDistribution.preferred().get(0);
         try (SandboxTopology servers = TestServers.sandbox(distribution)
