@@ -38,6 +38,13 @@ final class AddressChecks {
             }
             requireUsable("RaftNodes", NodeAddress.ofEntry(node, 0), c, checks);
         }
+        String bindAddress = c.text("MySQLTopologyBindAddress");
+        if (!bindAddress.isEmpty() && !HostPattern.isAddress(bindAddress)) {
+            checks.refuse(
+                    "MySQLTopologyBindAddress",
+                    "MySQLTopologyBindAddress is \"" + bindAddress
+                            + "\"; expected an IP address of this host, without a port");
+        }
         for (String seed : c.texts("DiscoverySeeds")) {
             if (InstanceKey.parse(seed).filter(AddressChecks::canBeReached).isEmpty()) {
                 checks.refuse("DiscoverySeeds", "DiscoverySeeds has \"" + seed + "\"; expected host or host:port");

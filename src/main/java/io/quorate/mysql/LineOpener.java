@@ -199,7 +199,13 @@ final class LineOpener {
                         Integer.MAX_VALUE,
                         timeout.toMillis() * (attempt.addresses().size() > 1 ? 0.9 : 1)));
         Optional<Wire.Trust> trust = encrypted ? Optional.of(trust()) : Optional.empty();
-        Wire wire = new Wire(attempt.key().host(), attempt.key().port(), attempt.addresses(), stepMillis, trust);
+        Wire wire = new Wire(
+                attempt.key().host(),
+                attempt.key().port(),
+                attempt.addresses(),
+                stepMillis,
+                trust,
+                settings.bindAddress());
         Logins.Target target = new Logins.Target(key, Set.copyOf(attempt.addresses()), attempt.account(), encrypted);
         Line line = logins.open(target, wire, () -> logIn(attempt, wire, encrypted), timeout, attempt.pending());
         line.limitReads(attempt.readLimit());

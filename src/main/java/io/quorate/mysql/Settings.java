@@ -2,6 +2,8 @@ package io.quorate.mysql;
 
 import io.quorate.model.Secret;
 import io.quorate.model.UserPattern;
+import java.net.InetAddress;
+import java.net.UnknownHostException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Map;
@@ -12,8 +14,31 @@ import java.util.Optional;
  *
  * @param user {@code MySQLTopologyUser}
  * @param password {@code MySQLTopologyPassword}
+ * @param bindAddress {@code MySQLTopologyBindAddress}: local address of connections; chosen by the system if absent
  */
-public record Settings(String user, Secret password, TimeLimits limits, Tls tls, Probing probing, Names names) {
+public record Settings(
+        String user,
+        Secret password,
+        TimeLimits limits,
+        Tls tls,
+        Probing probing,
+        Names names,
+        Optional<InetAddress> bindAddress) {
+
+    public Settings(String user, Secret password, TimeLimits limits, Tls tls, Probing probing, Names names) {
+        this(user, password, limits, tls, probing, names, Optional.empty());
+    }
+
+    /** @param address an IP address; empty to let the system choose */
+    public Settings boundTo(String address) {
+        try {
+            Optional<InetAddress> local =
+                    address.isEmpty() ? Optional.empty() : Optional.of(InetAddress.getByName(address));
+            return new Settings(user, password, limits, tls, probing, names, local);
+        } catch (UnknownHostException e) {
+            throw new IllegalArgumentException("MySQLTopologyBindAddress: " + address + " is not an IP address", e);
+        }
+    }
 
     /** The defaults of all settings, with this account. */
     public static Settings withAccount(String user, Secret password) {
@@ -21,19 +46,19 @@ public record Settings(String user, Secret password, TimeLimits limits, Tls tls,
     }
 
     public Settings with(TimeLimits newLimits) {
-        return new Settings(user, password, newLimits, tls, probing, names);
+        return new Settings(user, password, newLimits, tls, probing, names, bindAddress);
     }
 
     public Settings with(Tls newTls) {
-        return new Settings(user, password, limits, newTls, probing, names);
+        return new Settings(user, password, limits, newTls, probing, names, bindAddress);
     }
 
     public Settings with(Probing newProbing) {
-        return new Settings(user, password, limits, tls, newProbing, names);
+        return new Settings(user, password, limits, tls, newProbing, names, bindAddress);
     }
 
     public Settings with(Names newNames) {
-        return new Settings(user, password, limits, tls, probing, newNames);
+        return new Settings(user, password, limits, tls, probing, newNames, bindAddress);
     }
 
     /**

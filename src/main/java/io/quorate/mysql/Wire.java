@@ -27,17 +27,25 @@ final class Wire {
     private final List<InetAddress> addresses;
     private final int connectTimeoutMillis;
     private final Optional<Trust> trust;
+    private final Optional<InetAddress> bindAddress;
 
     private @Nullable TimedSocket socket;
     private boolean isCut;
 
     /** @param addresses what the host resolved to, tried in this order */
-    Wire(String host, int port, List<InetAddress> addresses, int connectTimeoutMillis, Optional<Trust> trust) {
+    Wire(
+            String host,
+            int port,
+            List<InetAddress> addresses,
+            int connectTimeoutMillis,
+            Optional<Trust> trust,
+            Optional<InetAddress> bindAddress) {
         this.host = host;
         this.port = port;
         this.addresses = List.copyOf(addresses);
         this.connectTimeoutMillis = connectTimeoutMillis;
         this.trust = trust;
+        this.bindAddress = bindAddress;
     }
 
     /** How to encrypt. */
@@ -61,6 +69,9 @@ final class Wire {
         keep(opened);
         opened.setTcpNoDelay(true);
         opened.setKeepAlive(true);
+        if (bindAddress.isPresent() && bindAddress.get().getAddress().length == address.getAddress().length) {
+            opened.bind(new InetSocketAddress(bindAddress.get(), 0));
+        }
         opened.connect(new InetSocketAddress(address, port), connectTimeoutMillis);
         return opened;
     }

@@ -8,24 +8,11 @@ import java.util.List;
  *
  * <ul>
  *   <li>{@code root}, no password: for tests and for the sandbox itself.
- *   <li>{@code quorate}/{@code quorate}: what Quorate is given. It has the least privileges that Quorate asks for in its
- *       manual, so that whatever passes here passes there:
- *       <ul>
- *         <li>MySQL 5.7: {@code SUPER, PROCESS, REPLICATION SLAVE, REPLICATION CLIENT, RELOAD}
- *         <li>MySQL 8.0 and later: {@code PROCESS, REPLICATION SLAVE, REPLICATION CLIENT, RELOAD,
- *             REPLICATION_SLAVE_ADMIN, SYSTEM_VARIABLES_ADMIN, SESSION_VARIABLES_ADMIN (8.0.14), SYSTEM_USER (8.0.16),
- *             BINLOG_ADMIN, CONNECTION_ADMIN}; 8.4 and later also {@code TRANSACTION_GTID_TAG}
- *         <li>MariaDB: {@code PROCESS, RELOAD, BINLOG MONITOR, REPLICA MONITOR, REPLICATION MASTER ADMIN, REPLICATION
- *             SLAVE ADMIN, BINLOG ADMIN, READ_ONLY ADMIN, CONNECTION ADMIN, REPLICATION SLAVE}
- *         <li>all: {@code SELECT} on {@code meta.*} and {@code performance_schema.*}; MySQL: on {@code
- *             mysql.slave_master_info}
- *       </ul>
+ *   <li>{@code quorate}/{@code quorate}: for the nodes, with exactly the grants of {@code docs/getting-started.md}.
  *   <li>{@code repl}/{@code repl}: {@code REPLICATION SLAVE}, for the replication links.
  * </ul>
  *
- * <p>In MySQL 8.0 {@code root} and {@code quorate} use {@code mysql_native_password}, which needs neither encryption nor
- * a key exchange; {@code repl} uses {@code caching_sha2_password}, as a replica of version 9 knows nothing else. 5.7 has
- * only the former, 9 only the latter.
+ * <p>All use the server's default authentication plugin.
  */
 final class Accounts {
 
@@ -38,15 +25,10 @@ final class Accounts {
     /** One statement per line, for {@code --init-file}. */
     static List<String> statements(Installation installation) {
         List<String> all = new ArrayList<>();
-        all.add("CREATE USER root@'%' IDENTIFIED " + plugin(installation) + "BY ''");
+        all.add("CREATE USER root@'%' IDENTIFIED BY ''");
         all.add("GRANT ALL PRIVILEGES ON *.* TO root@'%' WITH GRANT OPTION");
-        all.add("CREATE USER " + MONITOR + "@'%' IDENTIFIED " + plugin(installation) + "BY '" + MONITOR_PASSWORD + "'");
-        all.add("GRANT " + monitorPrivileges(installation) + " ON *.* TO " + MONITOR + "@'%'");
-        all.add("GRANT SELECT ON meta.* TO " + MONITOR + "@'%'");
-        all.add("GRANT SELECT ON performance_schema.* TO " + MONITOR + "@'%'");
-        if (installation.isOracle()) {
-            all.add("GRANT SELECT ON mysql.slave_master_info TO " + MONITOR + "@'%'");
-        }
+        all.add("CREATE USER " + MONITOR + "@'%' IDENTIFIED BY '" + MONITOR_PASSWORD + "'");
+        all.addAll(monitorGrants(installation.isMariaDb(), installation.version()));
         all.addAll(replicationAccount(REPLICATION));
         return all;
     }
@@ -58,25 +40,35 @@ final class Accounts {
                 "GRANT REPLICATION SLAVE ON *.* TO '" + user + "'@'%'");
     }
 
-    private static String plugin(Installation installation) {
-        boolean hasBoth =
-                installation.isOracle() && installation.version() >= 80_000 && installation.version() < 80_400;
-        return hasBoth ? "WITH mysql_native_password " : "";
-    }
-
-    private static String monitorPrivileges(Installation installation) {
-        if (installation.isMariaDb()) {
-            return "PROCESS, RELOAD, BINLOG MONITOR, REPLICA MONITOR, REPLICATION MASTER ADMIN,"
-                    + " REPLICATION SLAVE ADMIN, BINLOG ADMIN, READ_ONLY ADMIN, CONNECTION ADMIN, REPLICATION SLAVE";
+    /** @param version as in version comments: 80031 for 8.0.31 */
+    static List<String> monitorGrants(boolean isMariaDb, int version) {
+        List<String> all = new ArrayList<>();
+        if (isMariaDb) {
+            all.add(
+                    "PROCESS, RELOAD, BINLOG MONITOR, REPLICA MONITOR, REPLICATION MASTER ADMIN,"
+                            + " REPLICATION SLAVE ADMIN, BINLOG ADMIN, READ_ONLY ADMIN, CONNECTION ADMIN, REPLICATION SLAVE ON *.*");
+            all.add("SET USER ON *.*");
+        } else {
+            all.add("PROCESS, REPLICATION SLAVE, REPLICATION CLIENT, RELOAD ON *.*");
+            all.add("SELECT ON mysql.slave_master_info");
+            all.add(
+                    version < 80_000
+                            ? "SUPER ON *.*"
+                            : "REPLICATION_SLAVE_ADMIN, SYSTEM_VARIABLES_ADMIN, BINLOG_ADMIN, CONNECTION_ADMIN ON *.*");
+            if (version >= 80_000) {
+                all.add(version < 80_200 ? "SET_USER_ID ON *.*" : "SET_ANY_DEFINER ON *.*");
+            }
+            if (version >= 80_016) {
+                all.add("SYSTEM_USER ON *.*");
+            }
+            if (version >= 80_400) {
+                all.add("TRANSACTION_GTID_TAG ON *.*");
+            }
         }
-        String common = "PROCESS, REPLICATION SLAVE, REPLICATION CLIENT, RELOAD";
-        int version = installation.version();
-        if (version < 80_000) {
-            return "SUPER, " + common;
-        }
-        return common + ", REPLICATION_SLAVE_ADMIN, SYSTEM_VARIABLES_ADMIN, BINLOG_ADMIN, CONNECTION_ADMIN"
-                + (version >= 80_014 ? ", SESSION_VARIABLES_ADMIN" : "")
-                + (version >= 80_016 ? ", SYSTEM_USER" : "")
-                + (version >= 80_400 ? ", TRANSACTION_GTID_TAG" : "");
+        all.add("EVENT ON *.*");
+        all.add("SELECT ON performance_schema.*");
+        return all.stream()
+                .map(what -> "GRANT " + what + " TO " + MONITOR + "@'%'")
+                .toList();
     }
 }

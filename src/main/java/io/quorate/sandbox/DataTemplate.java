@@ -21,6 +21,9 @@ final class DataTemplate {
     private static final Duration INITIALIZES_WITHIN = Duration.ofMinutes(3);
     private static final Duration STARTS_WITHIN = Duration.ofMinutes(3);
 
+    /** Raise it when a template changes in anything but its accounts: other checkouts share the cache. */
+    private static final int LAYOUT = 2;
+
     private final Path cache;
     private final Path work;
     private final Consumer<String> messages;
@@ -43,8 +46,8 @@ final class DataTemplate {
     /** Its name tells server version and content, so that it is made anew when one of them changes. */
     private Path template(Installation installation) throws IOException {
         int content = Accounts.statements(installation).hashCode();
-        Path template = cache.resolve(
-                "data-%s-%d-%08x".formatted(installation.distribution().folder(), installation.version(), content));
+        Path template = cache.resolve("data-v%d-%s-%d-%08x"
+                .formatted(LAYOUT, installation.distribution().folder(), installation.version(), content));
         if (Files.exists(template)) {
             return template;
         }

@@ -1,6 +1,7 @@
 package io.quorate.sandbox;
 
 import io.quorate.model.InstanceKey;
+import java.time.Duration;
 import java.util.Optional;
 
 /** What an operator does to a server's replication and asks about it, in the words of its version. */
@@ -21,6 +22,16 @@ public final class ReplicationControl {
 
     public void start() {
         server.execute(sql.start());
+    }
+
+    /** Restarts replication, so that a replica that lost its source does not wait out its 60 s retry interval. */
+    public void reconnect() {
+        server.execute(sql.stop(), sql.start());
+    }
+
+    /** Restarts replication with another retry interval, in whole seconds. */
+    public void retryEvery(Duration interval) {
+        server.execute(sql.stop(), sql.connectRetry(interval), sql.start());
     }
 
     /** Stops and forgets the source; the server is a replica no more. */

@@ -17,15 +17,14 @@ final class ReplicationSql {
         this.installation = installation;
     }
 
-    /** With GTID auto-positioning, and a reconnection each second. */
+    /** With GTID auto-positioning, and the server's default retry interval and count. */
     String changeSource(InstanceKey source, ReplicationLink link) {
         String word = saysSource() ? "SOURCE_" : "MASTER_";
         List<String> all = new ArrayList<>(List.of(
                 word + "HOST='" + source.host() + "'",
                 word + "PORT=" + source.port(),
                 word + "USER='" + link.account() + "'",
-                word + "PASSWORD='" + link.account() + "'",
-                word + "CONNECT_RETRY=1"));
+                word + "PASSWORD='" + link.account() + "'"));
         link.delay().ifPresent(delay -> all.add(word + "DELAY=" + delay.toSeconds()));
         link.heartbeat().ifPresent(period -> all.add(word + "HEARTBEAT_PERIOD=" + seconds(period)));
         if (installation.isMariaDb()) {
@@ -33,7 +32,6 @@ final class ReplicationSql {
             // From 11.4 on a replica insists on encryption, which sandbox servers of MariaDB do not offer.
             all.add("MASTER_SSL=0");
         } else {
-            all.add(word + "RETRY_COUNT=86400");
             all.add(word + "AUTO_POSITION=1");
             if (installation.version() >= 80_011) {
                 all.add("GET_" + word + "PUBLIC_KEY=1");
@@ -44,6 +42,11 @@ final class ReplicationSql {
             }
         }
         return (saysSource() ? "CHANGE REPLICATION SOURCE TO " : "CHANGE MASTER TO ") + String.join(", ", all);
+    }
+
+    String connectRetry(Duration interval) {
+        return (saysSource() ? "CHANGE REPLICATION SOURCE TO SOURCE" : "CHANGE MASTER TO MASTER") + "_CONNECT_RETRY="
+                + interval.toSeconds();
     }
 
     private static String seconds(Duration period) {

@@ -42,8 +42,7 @@ final class ServerOptions {
             "max-stage-classes",
             "max-socket-classes",
             "max-index-stat",
-            "max-table-lock-stat",
-            "max-metadata-locks");
+            "max-table-lock-stat");
 
     private final Installation installation;
     private final Path folder;
@@ -136,7 +135,6 @@ final class ServerOptions {
                 "--report-host=127.0.0.1",
                 "--report-port=" + publicPort,
                 "--server-id=" + publicPort,
-                "--skip-name-resolve",
                 "--log-bin=binlog",
                 "--binlog-format=ROW",
                 "--relay-log=relay",

@@ -48,6 +48,9 @@ class DuringRecoveryIT {
             old.start();
             fixture.servers()
                     .replicas()
+                    .forEach(replica -> replica.replication().reconnect());
+            fixture.servers()
+                    .replicas()
                     .forEach(replica -> FailoverFixture.waiting(replica + " is connected again")
                             .until(() -> replica.replication().isRunning()));
             gate.open();

@@ -6,6 +6,7 @@ import io.quorate.analysis.DiagnosisCode;
 import io.quorate.model.RecoveryRecord;
 import io.quorate.sandbox.FreePort;
 import io.quorate.sandbox.SandboxServer;
+import io.quorate.sandbox.SandboxTopology;
 import io.quorate.sandbox.ServerDistribution;
 import io.quorate.sandbox.ServerSpec;
 import io.quorate.sandbox.StallableLink;
@@ -146,6 +147,8 @@ class HinderedServersIT {
                 Map.of("InstancePollSeconds", 1, "StuckReplicaSeconds", 2, "ReconnectStuckReplicas", true))) {
             SandboxServer replica = fixture.servers().replicas().get(0);
             StallableLink link = fixture.primary().link().orElseThrow();
+            replica.replication().retryEvery(Duration.ofSeconds(1));
+            SandboxTopology.awaitReplicating(replica, Duration.ofMinutes(1));
             link.stallOnly("repl");
             fixture.primary().execute("CREATE DATABASE later");
 

@@ -8,6 +8,7 @@ import io.quorate.config.LoadResult;
 import io.quorate.config.Surroundings;
 import io.quorate.model.InstanceKey;
 import io.quorate.readmodel.ReadModel;
+import io.quorate.sandbox.ClientAddress;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
@@ -36,6 +37,7 @@ public final class LocalNode implements AutoCloseable {
         settings.put("ListenAddress", "127.0.0.1:0");
         settings.put("MySQLTopologyUser", "quorate");
         settings.put("MySQLTopologyPassword", "quorate");
+        settings.put("MySQLTopologyBindAddress", ClientAddress.ofNodes());
         settings.put("MySQLHostnameResolveMethod", "none");
         settings.put("RecoverMasterClusterFilters", List.of("*"));
         settings.putAll(special);

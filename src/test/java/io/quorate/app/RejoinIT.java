@@ -5,7 +5,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.quorate.model.RecoveryRecord;
 import io.quorate.sandbox.SandboxServer;
+import io.quorate.sandbox.SandboxTopology;
 import io.quorate.sandbox.ServerDistribution;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -25,6 +27,10 @@ class RejoinIT {
         try (FailoverFixture fixture =
                 FailoverFixture.start(ServerDistribution.MYSQL_8_0, builder -> builder.replicas(2))) {
             SandboxServer former = fixture.primary();
+            for (SandboxServer replica : fixture.servers().replicas()) {
+                replica.replication().retryEvery(Duration.ofSeconds(7));
+                SandboxTopology.awaitReplicating(replica, Duration.ofMinutes(1));
+            }
             former.kill();
             SandboxServer promoted =
                     fixture.aftermathOf(fixture.awaitRecovery()).promoted();
@@ -42,7 +48,7 @@ class RejoinIT {
             assertThat(former.queryOne("SELECT @@global.read_only")).contains("1");
             assertThat(former.replication().status("Connect_Retry"))
                     .as("its patience with a source that is gone, as that of the others")
-                    .contains("1");
+                    .contains("7");
             promoted.execute("CREATE DATABASE later");
             FailoverFixture.waiting("it follows")
                     .until(() -> former.queryOne("SHOW DATABASES LIKE 'later'").isPresent());

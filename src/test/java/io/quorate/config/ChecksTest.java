@@ -60,6 +60,7 @@ class ChecksTest {
             PseudoGTIDPattern                          | {`PseudoGTIDPattern`: `(`}
             ListenAddress                              | {`ListenAddress`: `3000`}
             ListenAddress                              | {`ListenAddress`: `:99999`}
+            MySQLTopologyBindAddress                   | {`MySQLTopologyBindAddress`: `10.0.0.1:3306`}
             StatusEndpoint                             | {`StatusEndpoint`: `status`}
             DiscoverySeeds                             | {`DiscoverySeeds`: [`a:b:c`]}
             LogMode                                    | {`LogMode`: `raft`}

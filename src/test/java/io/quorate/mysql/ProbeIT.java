@@ -85,7 +85,9 @@ class ProbeIT {
                 .start()) {
             assertThat(probe(topology.primary()).replicas())
                     .containsExactlyInAnyOrder(
-                            topology.server("nameless").key(),
+                            // The source resolves the address of a client to its name.
+                            new InstanceKey(
+                                    "localhost", topology.server("nameless").port()),
                             topology.server("named").key());
         }
     }

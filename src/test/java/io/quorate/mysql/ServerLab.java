@@ -2,6 +2,7 @@ package io.quorate.mysql;
 
 import io.quorate.model.InstanceKey;
 import io.quorate.model.Secret;
+import io.quorate.sandbox.ClientAddress;
 import io.quorate.sandbox.Sandbox;
 import io.quorate.sandbox.ServerDistribution;
 import java.time.Duration;
@@ -29,6 +30,7 @@ final class ServerLab implements AutoCloseable {
     static Settings settings() {
         Settings.Names names = Settings.Names.DEFAULT;
         return Settings.withAccount(USER, Secret.of(PASSWORD))
+                .boundTo(ClientAddress.ofNodes())
                 .with(new Settings.Names(
                         names.resolve(),
                         Settings.Names.OwnName.AS_CONNECTED,

@@ -58,6 +58,10 @@ final class Renewal {
             all.add("SET GLOBAL super_read_only = 0");
         }
         all.addAll(List.of("SET GLOBAL read_only = 0", "SET SESSION sql_log_bin = 0"));
+        all.add(
+                server.installation().isOracle() && server.version() >= 80_023
+                        ? "TRUNCATE performance_schema.host_cache"
+                        : "FLUSH HOSTS");
         return all;
     }
 

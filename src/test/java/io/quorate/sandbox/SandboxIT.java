@@ -42,6 +42,7 @@ class SandboxIT {
             primary.kill();
             assertThat(primary.isRunning()).isFalse();
             primary.start();
+            replica.replication().reconnect();
             primary.execute("INSERT INTO shop.orders VALUES (2)");
             SandboxTopology.awaitReplicating(replica, SOON);
             topology.awaitCaughtUp(SOON);

@@ -9,6 +9,7 @@ import io.quorate.cluster.NodeGroup;
 import io.quorate.cluster.NodeOptions;
 import io.quorate.cluster.PlainHttp;
 import io.quorate.model.InstanceKey;
+import io.quorate.sandbox.ClientAddress;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.time.Duration;
@@ -40,6 +41,7 @@ final class Watchers implements AutoCloseable {
         NodeOptions options = NodeOptions.classes()
                 .with("MySQLTopologyUser", "\"quorate\"")
                 .with("MySQLTopologyPassword", "\"quorate\"")
+                .with("MySQLTopologyBindAddress", "\"" + ClientAddress.ofNodes() + "\"")
                 .with("MySQLHostnameResolveMethod", "\"none\"")
                 .with("DiscoverySeeds", list(seeds))
                 .with("RecoverMasterClusterFilters", "[\"*\"]")

@@ -2,6 +2,7 @@ package io.quorate.app.demo;
 
 import com.fasterxml.jackson.databind.ObjectMapper;
 import io.quorate.model.InstanceKey;
+import io.quorate.sandbox.ClientAddress;
 import io.quorate.sandbox.FreePort;
 import java.io.IOException;
 import java.net.InetAddress;
@@ -57,6 +58,7 @@ final class DemoConfiguration {
         values.put("ListenAddress", "127.0.0.1:" + http);
         values.put("MySQLTopologyUser", "quorate");
         values.put("MySQLTopologyPassword", "quorate");
+        values.put("MySQLTopologyBindAddress", ClientAddress.ofNodes());
         values.put("MySQLHostnameResolveMethod", "none");
         values.put("DiscoverySeeds", List.of(seed.toString()));
         values.put("RecoverMasterClusterFilters", List.of("*"));

@@ -24,6 +24,11 @@ final class TopologyKeys {
                     .says(
                             "Files of that form by names of your own, of which the [policy](policies.md) of a cluster chooses"
                                     + " one: `{\"billing\": \"/etc/quorate/billing.cnf\"}`."),
+            text("MySQLTopologyBindAddress")
+                    .restart()
+                    .from(Origin.QUORATE)
+                    .says("Local IP address from which the node connects to servers of the same address family, like"
+                            + " `mysql --bind-address`; empty = the system chooses."),
             flag("MySQLTopologyUseMutualTLS", false).restart().says("Encrypt the connection to every server."),
             flag("MySQLTopologyUseMixedTLS", true)
                     .restart()

@@ -19,12 +19,13 @@ public final class ToMysql {
 
     public static Settings settings(Configuration c) {
         return new Settings(
-                c.text("MySQLTopologyUser"),
-                c.secret("MySQLTopologyPassword"),
-                limits(c),
-                tls(c),
-                probing(c),
-                names(c));
+                        c.text("MySQLTopologyUser"),
+                        c.secret("MySQLTopologyPassword"),
+                        limits(c),
+                        tls(c),
+                        probing(c),
+                        names(c))
+                .boundTo(c.text("MySQLTopologyBindAddress"));
     }
 
     private static Settings.TimeLimits limits(Configuration c) {

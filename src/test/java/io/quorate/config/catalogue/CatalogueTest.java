@@ -120,6 +120,7 @@ class CatalogueTest {
                         "ProbeOwnersReplica=1",
                         "ProbeDataCenterFallback={}",
                         "HTTPMutationsByGet=true",
+                        "MySQLTopologyBindAddress=",
                         "ConsulCAFile=",
                         "ConsulSkipVerify=false",
                         "EtcdAddress=",

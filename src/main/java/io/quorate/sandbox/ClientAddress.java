@@ -1,0 +1,39 @@
+package io.quorate.sandbox;
+
+import java.net.InetSocketAddress;
+import java.time.Duration;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The address from which a node connects to sandbox servers. MySQL exempts 127.0.0.1 from its host cache, and so from
+ * {@code max_connect_errors}; any other loopback address is treated like a remote host.
+ */
+public final class ClientAddress {
+
+    private static final String REMOTE = "127.0.0.2";
+    private static final String LOCAL = "127.0.0.1";
+
+    /** Below the five seconds after which a resolver gives up on a name server. */
+    private static final Duration LOOKUP_LIMIT = Duration.ofSeconds(3);
+
+    private static @Nullable String chosen;
+
+    private ClientAddress() {}
+
+    /** 127.0.0.2, or 127.0.0.1 on a machine where the server's reverse lookup would hang and fail every login. */
+    public static synchronized String ofNodes() {
+        if (chosen == null) {
+            chosen = reverseLookupAnswers() ? REMOTE : LOCAL;
+        }
+        return chosen;
+    }
+
+    private static boolean reverseLookupAnswers() {
+        return CompletableFuture.supplyAsync(
+                        () -> !new InetSocketAddress(REMOTE, 0).getHostName().isEmpty())
+                .completeOnTimeout(false, LOOKUP_LIMIT.toMillis(), TimeUnit.MILLISECONDS)
+                .join();
+    }
+}
