@@ -35,8 +35,8 @@ class LayersTest {
             Map.entry("kv", Set.of("model")),
             Map.entry("hooks", Set.of("model")),
             Map.entry("sandbox", Set.of("model")),
-            Map.entry("log", Set.of("model", "statemachine", "metrics", "raft.core", "raft.actor")),
-            Map.entry("raft.actor", Set.of("raft.core", "metrics")),
+            Map.entry("log", Set.of("model", "statemachine", "metrics", "raft.core", "raft.actor", "journal")),
+            Map.entry("raft.actor", Set.of("raft.core", "metrics", "journal")),
             Map.entry("probing", Set.of("model", "mysql", "metrics")),
             Map.entry(
                     "operations.run",

@@ -12,6 +12,7 @@ import io.quorate.journal.JournalCheck;
 import io.quorate.log.GroupStatus;
 import io.quorate.log.RaftLog;
 import io.quorate.log.ReplicatedLog;
+import io.quorate.log.StoreQuota;
 import io.quorate.raft.actor.RaftNode;
 import io.quorate.raft.actor.RaftNodeSettings;
 import java.time.Duration;
@@ -37,7 +38,9 @@ final class GroupLog implements LogKeeper {
     GroupLog(Configuration configuration) {
         settings = ToRaft.settings(configuration).withVersion(Version.text()).withHostname(NodeIdentity.hostname());
         longestOutage = configuration.duration("RaftBackendGoneSeconds");
-        log = new RaftLog(settings);
+        log = new RaftLog(
+                settings.withRaft(settings.raft().fittedTo(Runtime.getRuntime().maxMemory())),
+                StoreQuota.configured(configuration.integer(StoreQuota.KEY)));
         leased = new LeasedLog(log, log);
         seat = new GroupSeat(
                 log,

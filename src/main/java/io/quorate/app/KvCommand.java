@@ -13,7 +13,6 @@ import java.nio.file.Path;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -41,12 +40,9 @@ final class KvCommand implements Callable<Integer> {
         Path folder = folder();
         Configuration configuration = configuration(folder, join);
         Node node = Node.start(configuration, Duties.KEYS_ONLY);
-        Runtime.getRuntime()
-                .addShutdownHook(new Thread(() -> ServerCommand.end(node, () -> leave(folder)), "shutdown"));
+        NodeProcess process = NodeProcess.of(node, () -> leave(folder));
         PeersKeeper.start(node, options.folder());
-        Optional<String> failure = node.awaitEnd();
-        failure.ifPresent(reason -> spec.commandLine().getErr().println("quorate: " + reason));
-        return failure.isPresent() ? 1 : 0;
+        return process.awaitExit(spec.commandLine().getErr());
     }
 
     private Path folder() throws IOException {

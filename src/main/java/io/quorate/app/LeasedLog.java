@@ -6,6 +6,7 @@ import io.quorate.log.ReplicatedLog;
 import io.quorate.statemachine.Change;
 import io.quorate.statemachine.ClusterState;
 import io.quorate.statemachine.Outcome;
+import java.util.Optional;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Consumer;
 
@@ -31,6 +32,11 @@ final class LeasedLog implements ReplicatedLog {
     @Override
     public CompletionStage<Outcome> propose(Change change, String requestId) {
         return log.propose(change, requestId);
+    }
+
+    @Override
+    public CompletionStage<Outcome> proposeForClient(Change change, Optional<String> requestId) {
+        return log.proposeForClient(change, requestId);
     }
 
     @Override

@@ -1,9 +1,11 @@
 package io.quorate.app;
 
 import akka.actor.typed.javadsl.ActorContext;
+import io.quorate.config.Configuration;
 import io.quorate.http.GroupSeat;
 import io.quorate.log.ReplicatedLog;
 import io.quorate.log.SingleNodeLog;
+import io.quorate.log.StoreQuota;
 import java.time.InstantSource;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -14,8 +16,9 @@ final class LoneLog implements LogKeeper {
 
     private final SingleNodeLog log;
 
-    LoneLog(InstantSource clock) {
-        log = new SingleNodeLog(NodeIdentity.hostname(), clock);
+    LoneLog(Configuration configuration, InstantSource clock) {
+        log = new SingleNodeLog(
+                NodeIdentity.hostname(), clock, StoreQuota.configured(configuration.integer(StoreQuota.KEY)));
     }
 
     @Override

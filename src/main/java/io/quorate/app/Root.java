@@ -91,7 +91,7 @@ final class Root {
         this.configuration = live.current();
         this.promises = promises;
         this.duties = duties;
-        this.keeper = ToRaft.isGroup(configuration) ? new GroupLog(configuration) : new LoneLog(clock);
+        this.keeper = ToRaft.isGroup(configuration) ? new GroupLog(configuration) : new LoneLog(configuration, clock);
         this.log = keeper.log();
         this.samples = new ProbeSamples(configuration.duration("DiscoveryCollectionRetentionSeconds"));
     }
@@ -149,7 +149,7 @@ final class Root {
         LiveReadModel readModel = new LiveReadModel(
                 log,
                 new ClusterNaming(new TreeMap<>(configuration.mapping("ClusterNameToAlias"))),
-                () -> identity.facts(keeper.trouble()).publishingIn(stores.get()),
+                () -> identity.facts(trouble()).publishingIn(stores.get()),
                 samples,
                 clock);
         startHttp(duties == Duties.ALL ? watching(readModel) : keepingKeys(readModel));
@@ -163,9 +163,22 @@ final class Root {
                 .build();
     }
 
+    /** HTTP keeps answering for a few seconds while a failed node shuts down. */
+    private Optional<String> trouble() {
+        return Optional.ofNullable(promises.failure().getNow(null)).or(keeper::trouble);
+    }
+
     private Ports watching(LiveReadModel readModel) {
+        List<ActorRef<Void>> logActors = context.getChildren();
         Watch watch = new Watch(context, live, keeper, readModel, samples, work, clock);
         Ports ports = watch.start();
+        // Without one of these actors the node would answer requests but never fail a primary over.
+        context.getChildren().stream()
+                .filter(child -> !logActors.contains(child))
+                .forEach(child -> context.watchWith(
+                        child,
+                        new Failed("the component '" + child.path().name()
+                                + "' stopped after an internal error; restart the node")));
         stores = watch.publishing()::facts;
         promises.reload().complete(watch.reload());
         CoordinatedShutdown.get(context.getSystem())

@@ -32,25 +32,8 @@ final class ServerCommand implements Callable<Integer> {
             return 1;
         }
         Node node = Node.start(new LiveConfiguration(configuration.get(), configFiles::read), Duties.ALL);
-        Runtime.getRuntime().addShutdownHook(new Thread(() -> end(node), "shutdown"));
-        HangUp.on(node::reload);
-        Optional<String> failure = node.awaitEnd();
-        failure.ifPresent(reason -> spec.commandLine().getErr().println("quorate: " + reason));
-        return failure.isPresent() ? 1 : 0;
-    }
-
-    /** A node that ended in order because it was told to has not failed, whatever the signal's number says. */
-    static void end(Node node) {
-        end(node, () -> {});
-    }
-
-    /** @param last what is left to do once the node has ended */
-    static void end(Node node, Runnable last) {
-        boolean isAsked = !node.hasFailed();
-        node.close();
-        last.run();
-        if (isAsked) {
-            Runtime.getRuntime().halt(0);
-        }
+        NodeProcess process = NodeProcess.of(node, () -> {});
+        Signals.on("HUP", node::reload);
+        return process.awaitExit(spec.commandLine().getErr());
     }
 }

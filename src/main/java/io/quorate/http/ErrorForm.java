@@ -3,6 +3,7 @@ package io.quorate.http;
 import akka.http.javadsl.model.HttpRequest;
 import akka.http.javadsl.model.headers.RawHeader;
 import io.quorate.api.Envelope;
+import io.quorate.log.ChangeRejected;
 import io.quorate.log.LogUnavailable;
 import io.quorate.log.OutcomeUnknown;
 import java.util.List;
@@ -49,6 +50,9 @@ interface ErrorForm {
             Throwable failure = Failures.cause(thrown);
             if (failure instanceof BadRequest bad) {
                 return Answer.error(bad.sentence(), bad.details());
+            }
+            if (failure instanceof ChangeRejected rejected) {
+                return Answer.withStatus(Failures.code(rejected).status(), Envelope.error(Failures.sentence(rejected)));
             }
             if (failure instanceof LogUnavailable) {
                 String what = matched.changes() ? "Nothing was changed: " : "";

@@ -1,5 +1,7 @@
 package io.quorate.http;
 
+import io.quorate.api.v2.ProblemCode;
+import io.quorate.log.ChangeRejected;
 import io.quorate.log.LogUnavailable;
 import io.quorate.log.OutcomeUnknown;
 import java.util.concurrent.CompletionException;
@@ -19,9 +21,21 @@ final class Failures {
         if (cause instanceof LogUnavailable unavailable) {
             throw unavailable;
         }
+        if (cause instanceof ChangeRejected rejected) {
+            throw rejected;
+        }
         if (cause instanceof OutcomeUnknown unknown) {
             throw unknown;
         }
+    }
+
+    static ProblemCode code(ChangeRejected rejected) {
+        return switch (rejected.reason()) {
+            case INVALID -> ProblemCode.INVALID_REQUEST;
+            case TOO_LARGE -> ProblemCode.BODY_TOO_LONG;
+            case STORE_FULL -> ProblemCode.STORE_FULL;
+            case REQUEST_ID_REUSED -> ProblemCode.REQUEST_ID_REUSED;
+        };
     }
 
     static String sentence(Throwable thrown) {

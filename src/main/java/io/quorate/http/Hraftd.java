@@ -9,6 +9,7 @@ import akka.http.javadsl.model.HttpResponse;
 import akka.http.javadsl.model.headers.RawHeader;
 import io.quorate.api.HraftdJson;
 import io.quorate.api.Json;
+import io.quorate.log.ChangeRejected;
 import io.quorate.log.LogUnavailable;
 import io.quorate.log.OutcomeUnknown;
 import java.util.Optional;
@@ -117,6 +118,9 @@ final class Hraftd {
         }
         if (failure instanceof Bodies.TooLong) {
             return json(413, HraftdJson.failed(Failures.sentence(failure)));
+        }
+        if (failure instanceof ChangeRejected rejected) {
+            return json(Failures.code(rejected).status(), HraftdJson.failed(Failures.sentence(rejected)));
         }
         if (failure instanceof LogUnavailable) {
             String what = request.method().equals(HttpMethods.GET) ? "" : "nothing was changed: ";

@@ -29,6 +29,9 @@ final class KeyWrites {
     /** All keys and values of one change, in UTF-8: it must fit into one message between nodes. */
     private static final int MOST_BYTES = 1024 * 1024;
 
+    /** Each key takes far more memory than a short key takes in the body. */
+    private static final int MOST_KEYS = 50_000;
+
     /** Keys are as many as there are: a table of the names seen would only grow and be locked. */
     private static final JsonFactory JSON = JsonFactory.builder()
             .disable(JsonFactory.Feature.CANONICALIZE_FIELD_NAMES)
@@ -88,6 +91,9 @@ final class KeyWrites {
                 });
                 bytes += utf8Length(key) + utf8Length(value);
                 pairs.put(key, value);
+                if (pairs.size() > MOST_KEYS) {
+                    throw new BadRequest("one body may hold at most " + MOST_KEYS + " keys; send several");
+                }
             }
             if (bytes > MOST_BYTES) {
                 throw new BadRequest("the keys and values of one body are " + bytes + " bytes, at most " + MOST_BYTES

@@ -1,6 +1,7 @@
 package io.quorate.http;
 
 import io.quorate.audit.Audit;
+import io.quorate.log.ClientLog;
 import io.quorate.log.ReplicatedLog;
 import io.quorate.readmodel.ReadModel;
 import java.time.InstantSource;
@@ -24,6 +25,10 @@ public record Ports(
         Optional<GroupSeat> seat,
         Audit audit,
         Reloading reloading) {
+
+    public Ports {
+        log = log instanceof ClientLog ? log : new ClientLog(log);
+    }
 
     /** Of a node that was not started with files. */
     public Ports(

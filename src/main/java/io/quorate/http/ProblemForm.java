@@ -12,6 +12,7 @@ import io.quorate.api.v2.Problem;
 import io.quorate.api.v2.ProblemCode;
 import io.quorate.api.v2.Wire;
 import io.quorate.http.v2.Rejected;
+import io.quorate.log.ChangeRejected;
 import io.quorate.log.LogUnavailable;
 import io.quorate.log.OutcomeUnknown;
 import java.util.List;
@@ -98,6 +99,9 @@ final class ProblemForm implements ErrorForm {
         }
         if (failure instanceof Bodies.TooLong) {
             return answer(ProblemCode.BODY_TOO_LONG, Failures.sentence(failure), requestId);
+        }
+        if (failure instanceof ChangeRejected rejected) {
+            return answer(Failures.code(rejected), Failures.sentence(rejected), requestId);
         }
         if (failure instanceof LogUnavailable) {
             String what = endpoint.changes() ? "nothing was changed: " : "";

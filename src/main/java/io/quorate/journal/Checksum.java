@@ -32,6 +32,11 @@ final class Checksum {
         return add(encoded.serializerId()).add(encoded.manifest()).add(encoded.bytes());
     }
 
+    /** Continues a field whose length was already added. */
+    void addPart(byte[] bytes, int offset, int length) {
+        crc.update(bytes, offset, length);
+    }
+
     /** Between 0 and 2^32 - 1. */
     long value() {
         return crc.getValue();

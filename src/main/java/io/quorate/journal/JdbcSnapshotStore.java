@@ -37,12 +37,13 @@ public final class JdbcSnapshotStore extends SnapshotStore {
                 shelf.newest(persistenceId, SnapshotRange.of(criteria)).thenApply(found -> found.map(this::selected)));
     }
 
-    private SelectedSnapshot selected(SnapshotRow row) {
+    private SelectedSnapshot selected(SnapshotRow.Loaded loaded) {
+        SnapshotRow row = loaded.row();
         Optional<Object> metadata = row.metadata().map(bytes -> decode(row, bytes));
         return SelectedSnapshot.create(
                 SnapshotMetadata.apply(
                         row.persistenceId(), row.sequenceNr(), row.createdAt(), OptionConverters.toScala(metadata)),
-                decode(row, row.state()));
+                decode(row, loaded.state()));
     }
 
     private Object decode(SnapshotRow row, Encoded bytes) {
@@ -51,12 +52,7 @@ public final class JdbcSnapshotStore extends SnapshotStore {
 
     @Override
     public Future<Void> doSaveAsync(SnapshotMetadata metadata, Object snapshot) {
-        return ScalaFutures.of(shelf.save(new SnapshotRow(
-                metadata.persistenceId(),
-                metadata.sequenceNr(),
-                metadata.timestamp(),
-                codec.encode(snapshot),
-                OptionConverters.toJava(metadata.metadata()).map(codec::encode))));
+        return ScalaFutures.of(shelf.save(codec.rowOf(metadata, snapshot), codec.contentOf(snapshot)));
     }
 
     @Override

@@ -4,6 +4,7 @@ import akka.actor.ActorRef;
 import akka.actor.ExtendedActorSystem;
 import akka.persistence.AtomicWrite;
 import akka.persistence.PersistentRepr;
+import akka.persistence.SnapshotMetadata;
 import akka.serialization.Serialization;
 import akka.serialization.SerializationExtension;
 import akka.serialization.Serializer;
@@ -57,6 +58,25 @@ final class PayloadCodec {
                 serializer.identifier(),
                 Serializers.manifestFor(serializer, object),
                 serialization.serialize(object).get());
+    }
+
+    SnapshotRow rowOf(SnapshotMetadata metadata, Object snapshot) {
+        Serializer serializer = serialization.findSerializerFor(snapshot);
+        return new SnapshotRow(
+                metadata.persistenceId(),
+                metadata.sequenceNr(),
+                metadata.timestamp(),
+                serializer.identifier(),
+                Serializers.manifestFor(serializer, snapshot),
+                OptionConverters.toJava(metadata.metadata()).map(this::encode));
+    }
+
+    StreamedSnapshot contentOf(Object snapshot) {
+        if (snapshot instanceof StreamedSnapshot streamed) {
+            return streamed;
+        }
+        SnapshotEncoding whole = SnapshotEncoding.of(encode(snapshot).bytes());
+        return () -> whole;
     }
 
     PersistentRepr decode(String store, EventRow row) {

@@ -3,15 +3,33 @@ package io.quorate.journal;
 import java.util.Optional;
 
 /**
- * One snapshot as it is stored.
+ * One snapshot as it is stored, apart from its chunks.
  *
  * @param createdAt milliseconds since 1970, as Akka gave it
  */
-record SnapshotRow(String persistenceId, long sequenceNr, long createdAt, Encoded state, Optional<Encoded> metadata) {
+record SnapshotRow(
+        String persistenceId,
+        long sequenceNr,
+        long createdAt,
+        int serializerId,
+        String manifest,
+        Optional<Encoded> metadata) {
 
-    long checksum() {
-        Checksum sum =
-                new Checksum().add(persistenceId).add(sequenceNr).add(createdAt).add(state);
+    /** A row with the verified content of its chunks. */
+    record Loaded(SnapshotRow row, Encoded state) {}
+
+    /** Covers the fields that precede the snapshot's bytes. */
+    Checksum beginChecksum(int size) {
+        return new Checksum()
+                .add(persistenceId)
+                .add(sequenceNr)
+                .add(createdAt)
+                .add(serializerId)
+                .add(manifest)
+                .add(size);
+    }
+
+    long endChecksum(Checksum sum) {
         metadata.ifPresent(sum::add);
         return sum.value();
     }

@@ -4,6 +4,10 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.Executor;
+import java.util.concurrent.LinkedBlockingQueue;
+import java.util.concurrent.ThreadPoolExecutor;
+import java.util.concurrent.TimeUnit;
 
 /**
  * The snapshots of one open database, without blocking the caller. Large ones are written and removed in steps of a few
@@ -12,10 +16,18 @@ import java.util.concurrent.CompletionStage;
 final class SnapshotShelf {
 
     /** Pieces per transaction: 4 MiB. */
-    private static final int STEP = 16;
+    static final int STEP = 16;
 
     private final AsyncStore store;
     private final SnapshotTable table;
+
+    /** Encoding waits for the database's threads, so it needs its own. The thread ends when it is idle. */
+    private final Executor encoder =
+            new ThreadPoolExecutor(0, 1, 5, TimeUnit.SECONDS, new LinkedBlockingQueue<>(), task -> {
+                Thread thread = new Thread(task, "snapshot-encoder");
+                thread.setDaemon(true);
+                return thread;
+            });
 
     SnapshotShelf(AsyncStore store) {
         this.store = store;
@@ -23,35 +35,25 @@ final class SnapshotShelf {
     }
 
     /** The newest in the range. Fails when that one is damaged: an older one would hide the loss. */
-    CompletionStage<Optional<SnapshotRow>> newest(String persistenceId, SnapshotRange range) {
+    CompletionStage<Optional<SnapshotRow.Loaded>> newest(String persistenceId, SnapshotRange range) {
         return store.read(session -> table.newest(session, persistenceId, range));
     }
 
     /** Visible, and in place of an older one with the same number, once everything is on disk. */
-    CompletionStage<Void> save(SnapshotRow row) {
-        byte[] bytes = row.state().bytes();
-        int chunks = SnapshotTable.chunks(bytes.length);
-        int first = Math.min(chunks, STEP);
-        return store.change(session -> {
-                    long id = table.nextId(session);
-                    table.writeChunks(session, id, bytes, 0, first);
-                    return id;
-                })
-                .thenCompose(id -> writeRest(id, bytes, first, chunks))
-                .thenCompose(id -> store.change(session -> table.publish(session, id, row)))
+    CompletionStage<Void> save(SnapshotRow row, StreamedSnapshot content) {
+        return CompletableFuture.supplyAsync(() -> write(row, content.encoding()), encoder)
                 .thenCompose(this::removeChunks);
     }
 
-    private CompletableFuture<Long> writeRest(long id, byte[] bytes, int from, int chunks) {
-        if (from >= chunks) {
-            return CompletableFuture.completedFuture(id);
-        }
-        int to = Math.min(chunks, from + STEP);
-        return store.change(session -> {
-                    table.writeChunks(session, id, bytes, from, to);
-                    return to;
-                })
-                .thenCompose(next -> writeRest(id, bytes, next, chunks));
+    /** Returns the IDs of the snapshots that were replaced. */
+    private List<Long> write(SnapshotRow row, SnapshotEncoding encoding) {
+        Checksum sum = row.beginChecksum(encoding.size());
+        SnapshotOutput out = new SnapshotOutput(store, table, encoding.size(), sum);
+        encoding.writeTo(out);
+        long id = out.finish();
+        long checksum = row.endChecksum(sum);
+        return store.change(session -> table.publish(session, id, row, encoding.size(), checksum))
+                .join();
     }
 
     /** All in the range; none is fine. */

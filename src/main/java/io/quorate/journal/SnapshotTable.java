@@ -1,6 +1,5 @@
 package io.quorate.journal;
 
-import java.io.ByteArrayOutputStream;
 import java.sql.PreparedStatement;
 import java.sql.ResultSet;
 import java.sql.SQLException;
@@ -49,16 +48,16 @@ final class SnapshotTable {
         }
     }
 
-    /** Writes pieces {@code from} up to, not including, {@code to}; at least an empty one has the number 0. */
-    void writeChunks(Session session, long id, byte[] bytes, int from, int to) throws SQLException {
+    /** Writes the first {@code length} bytes as chunks numbered from {@code first}; one empty chunk for no bytes. */
+    void writeChunks(Session session, long id, int first, byte[] bytes, int length) throws SQLException {
         PreparedStatement insert =
                 session.prepare("INSERT INTO journal_snapshot_chunk (snapshot_id, no, bytes) VALUES (?, ?, ?)");
-        for (int no = from; no < to; no++) {
-            int start = Math.min(no * CHUNK, bytes.length);
-            byte[] piece = new byte[Math.min(CHUNK, bytes.length - start)];
+        for (int no = 0; no < chunks(length); no++) {
+            int start = no * CHUNK;
+            byte[] piece = new byte[Math.min(CHUNK, length - start)];
             System.arraycopy(bytes, start, piece, 0, piece.length);
             insert.setLong(1, id);
-            insert.setInt(2, no);
+            insert.setInt(2, first + no);
             insert.setBytes(3, piece);
             insert.executeUpdate();
         }
@@ -69,7 +68,7 @@ final class SnapshotTable {
     }
 
     /** Makes the written pieces a snapshot, in place of one with the same number; returns the pieces to remove. */
-    List<Long> publish(Session session, long id, SnapshotRow row) throws SQLException {
+    List<Long> publish(Session session, long id, SnapshotRow row, int size, long checksum) throws SQLException {
         StreamState stream = streams.findOrCreate(session, row.persistenceId());
         List<Long> replaced =
                 hide(session, stream, new SnapshotRange(row.sequenceNr(), row.sequenceNr(), 0, Long.MAX_VALUE));
@@ -80,11 +79,11 @@ final class SnapshotTable {
         insert.setLong(2, stream.id());
         insert.setLong(3, row.sequenceNr());
         insert.setLong(4, row.createdAt());
-        insert.setInt(5, row.state().serializerId());
-        insert.setString(6, row.state().manifest());
-        insert.setInt(7, row.state().size());
+        insert.setInt(5, row.serializerId());
+        insert.setString(6, row.manifest());
+        insert.setInt(7, size);
         EventTable.setMetadata(insert, 8, row.metadata());
-        insert.setLong(11, row.checksum());
+        insert.setLong(11, checksum);
         insert.executeUpdate();
         return replaced;
     }
@@ -135,7 +134,8 @@ final class SnapshotTable {
     }
 
     /** The newest snapshot in the range, verified; empty when there is none. */
-    Optional<SnapshotRow> newest(Session session, String persistenceId, SnapshotRange range) throws SQLException {
+    Optional<SnapshotRow.Loaded> newest(Session session, String persistenceId, SnapshotRange range)
+            throws SQLException {
         Optional<StreamState> stream = streams.find(session, persistenceId, false);
         if (stream.isEmpty()) {
             return Optional.empty();
@@ -149,41 +149,50 @@ final class SnapshotTable {
         }
     }
 
-    private SnapshotRow verified(Session session, String persistenceId, ResultSet row) throws SQLException {
+    private SnapshotRow.Loaded verified(Session session, String persistenceId, ResultSet row) throws SQLException {
         long sequenceNr = row.getLong(2);
-        byte[] bytes = readChunks(session, row.getLong(1), row.getInt(6));
+        byte[] bytes = new byte[Math.max(0, row.getInt(6))];
+        long found = readChunks(session, row.getLong(1), bytes);
         SnapshotRow snapshot = new SnapshotRow(
                 persistenceId,
                 sequenceNr,
                 row.getLong(3),
-                new Encoded(row.getInt(4), row.getString(5), bytes),
+                row.getInt(4),
+                row.getString(5),
                 EventTable.getMetadata(row, 7));
-        if (bytes.length != row.getInt(6)) {
+        if (found != row.getInt(6)) {
             throw JournalDamagedException.at(
                     store.name(),
                     persistenceId,
                     sequenceNr,
-                    "the snapshot has " + bytes.length + " bytes, but " + row.getInt(6) + " were written");
+                    "the snapshot has " + found + " bytes, but " + row.getInt(6) + " were written");
         }
-        if (snapshot.checksum() != row.getLong(10)) {
+        Checksum sum = snapshot.beginChecksum(bytes.length);
+        sum.addPart(bytes, 0, bytes.length);
+        if (snapshot.endChecksum(sum) != row.getLong(10)) {
             throw JournalDamagedException.at(
                     store.name(), persistenceId, sequenceNr, "the checksum of the snapshot does not match");
         }
-        return snapshot;
+        return new SnapshotRow.Loaded(snapshot, new Encoded(snapshot.serializerId(), snapshot.manifest(), bytes));
     }
 
-    private byte[] readChunks(Session session, long id, int size) throws SQLException {
+    /** Returns how many bytes the chunks hold, which differs from the room for them if the snapshot is damaged. */
+    private long readChunks(Session session, long id, byte[] into) throws SQLException {
         PreparedStatement select =
                 session.prepare("SELECT bytes FROM journal_snapshot_chunk WHERE snapshot_id = ? ORDER BY no");
         select.setFetchSize(store.streamingFetchSize());
         select.setLong(1, id);
-        ByteArrayOutputStream all = new ByteArrayOutputStream(Math.max(size, 0));
+        long found = 0;
         try (ResultSet rows = select.executeQuery()) {
             while (rows.next()) {
-                all.writeBytes(rows.getBytes(1));
+                byte[] chunk = rows.getBytes(1);
+                if (found + chunk.length <= into.length) {
+                    System.arraycopy(chunk, 0, into, (int) found, chunk.length);
+                }
+                found += chunk.length;
             }
         }
-        return all.toByteArray();
+        return found;
     }
 
     private static void bind(PreparedStatement statement, long streamId, SnapshotRange range) throws SQLException {

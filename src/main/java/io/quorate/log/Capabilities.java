@@ -3,12 +3,30 @@ package io.quorate.log;
 import io.quorate.raft.core.membership.Member;
 import io.quorate.statemachine.Formats;
 import java.util.List;
+import java.util.Map;
 
 /** What the members of a Raft cluster advertise in their labels, learners included. */
 record Capabilities(List<Member> members) {
 
     /** The label for the newest of the {@link Formats} that a node supports. */
     static final String FORMAT = "format";
+
+    /** The label for a node's {@link StoreQuota}, in bytes. */
+    static final String QUOTA = "storeQuota";
+
+    /** The labels of this node. */
+    static Map<String, String> labels(StoreQuota quota) {
+        return Map.of(FORMAT, Integer.toString(Formats.CURRENT), QUOTA, Long.toString(quota.keyBytes()));
+    }
+
+    /** The smallest quota, since every member holds the whole state. */
+    StoreQuota quota(StoreQuota own) {
+        long smallest = own.keyBytes();
+        for (Member member : members) {
+            smallest = Math.min(smallest, number(member, QUOTA, smallest));
+        }
+        return new StoreQuota(smallest);
+    }
 
     /** The newest format that every member supports. */
     int format() {

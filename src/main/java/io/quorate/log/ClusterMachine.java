@@ -2,18 +2,18 @@ package io.quorate.log;
 
 import io.quorate.raft.actor.StateMachine;
 import io.quorate.raft.core.log.Bytes;
+import io.quorate.statemachine.Change;
 import io.quorate.statemachine.ClusterState;
-import io.quorate.statemachine.Outcome;
+import io.quorate.statemachine.Formats;
+import io.quorate.statemachine.KeyValueChange;
 import io.quorate.statemachine.StateCodec;
 import io.quorate.statemachine.Transition;
-import java.nio.ByteBuffer;
-import java.nio.charset.StandardCharsets;
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.OutputStream;
 
 /** Changes and the state they make, as the group replicates them: bytes. */
-final class ClusterMachine implements StateMachine<ClusterState> {
-
-    private static final byte DONE = 0;
-    private static final byte REFUSED = 1;
+public final class ClusterMachine implements StateMachine<ClusterState> {
 
     @Override
     public ClusterState empty() {
@@ -22,40 +22,27 @@ final class ClusterMachine implements StateMachine<ClusterState> {
 
     @Override
     public Applied<ClusterState> apply(ClusterState state, Bytes command, long index, long stampMillis) {
-        Transition transition = StateCodec.decodeChange(command.unsafeArray()).applyTo(state);
-        return new Applied<>(transition.state(), encode(transition.outcome()));
+        Change change = StateCodec.decodeChange(command.unsafeArray());
+        Transition transition = change.applyTo(state);
+        return new Applied<>(
+                transition.state(),
+                change instanceof KeyValueChange && state.format() >= Formats.V2
+                        ? Results.fingerprinted(transition.outcome(), command)
+                        : Results.encode(transition.outcome()));
     }
 
     @Override
-    public Bytes snapshot(ClusterState state) {
-        return Bytes.owning(StateCodec.encode(state));
+    public boolean usesExtendedSessions(ClusterState state) {
+        return state.format() >= Formats.V2;
     }
 
     @Override
-    public ClusterState restore(Bytes snapshot) {
-        return StateCodec.decodeState(snapshot.unsafeArray());
+    public void snapshot(ClusterState state, OutputStream out) throws IOException {
+        StateCodec.encode(state, out);
     }
 
-    static Bytes encode(Outcome outcome) {
-        return outcome.fold(
-                id -> Bytes.owning(ByteBuffer.allocate(1 + Long.BYTES)
-                        .put(DONE)
-                        .putLong(id)
-                        .array()),
-                reason -> {
-                    byte[] text = reason.getBytes(StandardCharsets.UTF_8);
-                    return Bytes.owning(ByteBuffer.allocate(1 + text.length)
-                            .put(REFUSED)
-                            .put(text)
-                            .array());
-                });
-    }
-
-    static Outcome decode(Bytes bytes) {
-        ByteBuffer buffer = ByteBuffer.wrap(bytes.unsafeArray());
-        if (buffer.get() == DONE) {
-            return new Outcome.Done(buffer.getLong());
-        }
-        return Outcome.refused(new String(bytes.unsafeArray(), 1, bytes.size() - 1, StandardCharsets.UTF_8));
+    @Override
+    public ClusterState restore(InputStream snapshot) {
+        return StateCodec.decodeState(snapshot);
     }
 }

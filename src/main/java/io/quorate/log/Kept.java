@@ -1,20 +1,36 @@
 package io.quorate.log;
 
+import io.quorate.journal.SnapshotEncoding;
+import io.quorate.journal.StreamedSnapshot;
+import io.quorate.raft.actor.wire.BinaryOut;
+import io.quorate.raft.core.log.Bytes;
 import io.quorate.raft.core.log.RequestId;
 import io.quorate.raft.core.session.Sessions;
 import io.quorate.statemachine.Change;
 import io.quorate.statemachine.ClusterState;
+import io.quorate.statemachine.KeyValueChange;
 import io.quorate.statemachine.Outcome;
+import io.quorate.statemachine.StateCodec;
 import io.quorate.statemachine.Transition;
 import java.util.Optional;
 
 /** What a single node's journal adds up to: the state, and what was answered to requests with a name. */
-record Kept(ClusterState state, Sessions sessions) {
+record Kept(ClusterState state, Sessions sessions) implements StreamedSnapshot {
 
     static final Kept EMPTY = new Kept(ClusterState.EMPTY, Sessions.EMPTY);
 
-    Optional<Outcome> outcomeOf(RequestId request) {
-        return sessions.result(request).map(ClusterMachine::decode);
+    Kept {
+        sessions = sessions.extended();
+    }
+
+    Optional<Bytes> resultOf(RequestId request) {
+        return sessions.result(request);
+    }
+
+    @Override
+    public SnapshotEncoding encoding() {
+        return SnapshotEncoding.framed(
+                new BinaryOut(256).putBytes(sessions.encode()).toArray(), out -> StateCodec.encode(state, out));
     }
 
     Kept with(Object event) {
@@ -29,8 +45,14 @@ record Kept(ClusterState state, Sessions sessions) {
                 event instanceof Requested requested
                         ? sessions.remember(
                                 requested.request(),
-                                ClusterMachine.encode(transition.outcome()),
+                                result(requested.change(), transition.outcome()),
                                 requested.stampMillis())
                         : sessions);
+    }
+
+    private static Bytes result(Change change, Outcome outcome) {
+        return change instanceof KeyValueChange
+                ? Results.fingerprinted(outcome, Bytes.owning(StateCodec.encode(change)))
+                : Results.encode(outcome);
     }
 }

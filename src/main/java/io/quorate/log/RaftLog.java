@@ -18,9 +18,11 @@ import io.quorate.raft.core.membership.Suffrage;
 import io.quorate.statemachine.Change;
 import io.quorate.statemachine.ClusterState;
 import io.quorate.statemachine.Formats;
+import io.quorate.statemachine.HousekeepingChange;
 import io.quorate.statemachine.Outcome;
 import io.quorate.statemachine.StateCodec;
 import java.time.Duration;
+import java.time.InstantSource;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -34,15 +36,16 @@ import java.util.function.Consumer;
 public final class RaftLog implements ReplicatedLog, Group {
 
     private final RaftNode<ClusterState> node;
+    private final ProposalPipeline pipeline;
 
     public RaftLog(RaftNodeSettings settings) {
-        this(new RaftNode<>(
-                settings.advertising(Map.of(Capabilities.FORMAT, Integer.toString(Formats.CURRENT))),
-                new ClusterMachine()));
+        this(settings, StoreQuota.configured(0));
     }
 
-    RaftLog(RaftNode<ClusterState> node) {
-        this.node = node;
+    public RaftLog(RaftNodeSettings settings, StoreQuota quota) {
+        this.node = new RaftNode<>(settings.advertising(Capabilities.labels(quota)), new ClusterMachine());
+        this.pipeline =
+                new ProposalPipeline(this, this::commit, () -> capabilities().quota(quota), InstantSource.system());
     }
 
     /** To be spawned once by the guardian, under the name {@link RaftNode#NAME}: other nodes send to that path. */
@@ -67,26 +70,42 @@ public final class RaftLog implements ReplicatedLog, Group {
 
     @Override
     public CompletionStage<Outcome> propose(Change change) {
-        return propose(change, Optional.empty());
+        return pipeline.propose(change, Optional.empty());
     }
 
     @Override
     public CompletionStage<Outcome> propose(Change change, String requestId) {
-        return propose(change, Optional.of(new RequestId(requestId)));
+        return pipeline.propose(change, Optional.of(requestId));
     }
 
-    private CompletionStage<Outcome> propose(Change change, Optional<RequestId> request) {
-        if (!supports(change.format())) {
-            return CompletableFuture.failedFuture(new LogUnavailable("this change needs log format " + change.format()
-                    + "; upgrade or remove these nodes first: " + capabilities().lacking(change.format())));
+    @Override
+    public CompletionStage<Outcome> proposeForClient(Change change, Optional<String> requestId) {
+        return pipeline.proposeForClient(change, requestId);
+    }
+
+    private CompletionStage<Bytes> commit(ValidatedChange valid, Optional<RequestId> request) {
+        int format = valid.change().format();
+        if (!supports(format)) {
+            return CompletableFuture.failedFuture(new LogUnavailable("this change needs log format " + format
+                    + "; upgrade or remove these nodes first: " + capabilities().lacking(format)));
         }
-        Bytes command = Bytes.owning(StateCodec.encode(change));
-        return translated(node.propose(command, request).thenApply(ClusterMachine::decode));
+        activateCommonFormat();
+        return translated(node.propose(valid.encoded(), request));
+    }
+
+    /** Precedes every proposal until it has been applied; repeating it has no effect. */
+    private void activateCommonFormat() {
+        int active = state().format();
+        int common = active == Formats.CURRENT ? active : capabilities().format();
+        if (common > active) {
+            var unused = node.propose(
+                    Bytes.owning(StateCodec.encode(new HousekeepingChange.ActivateFormat(common))), Optional.empty());
+        }
     }
 
     @Override
     public boolean supports(int format) {
-        return format <= capabilities().format();
+        return format <= state().format() || format <= capabilities().format();
     }
 
     private Capabilities capabilities() {

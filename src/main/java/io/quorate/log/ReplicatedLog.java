@@ -4,6 +4,7 @@ import io.quorate.statemachine.Change;
 import io.quorate.statemachine.ClusterState;
 import io.quorate.statemachine.Formats;
 import io.quorate.statemachine.Outcome;
+import java.util.Optional;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Consumer;
 
@@ -15,17 +16,23 @@ public interface ReplicatedLog {
     /**
      * Proposes a change. Completes after it was made durable, agreed on and applied on this node, with what it came
      * to; fails with {@link LogUnavailable} when it certainly did not happen, and with {@link OutcomeUnknown} when
-     * that cannot be told. Changes proposed one after another by one thread are applied in that order.
+     * that cannot be told. Changes proposed one after another by one thread are applied in that order. A change that
+     * could not be stored and applied fails with {@link ChangeRejected}.
      */
     CompletionStage<Outcome> propose(Change change);
 
     /**
      * As {@link #propose(Change)}, once for all calls with the same request id, on whichever node and however often: a
-     * repeated one is answered with the first one's outcome. Ids are remembered for about an hour of log time.
+     * repeated one is answered with the first one's outcome. {@code Sessions} says how long IDs are remembered.
      *
      * @param requestId chosen by the client, 1 to 128 characters
      */
     CompletionStage<Outcome> propose(Change change, String requestId);
+
+    /** As {@code propose}, but fails with {@link ChangeRejected} if the change would exceed the {@link StoreQuota}. */
+    default CompletionStage<Outcome> proposeForClient(Change change, Optional<String> requestId) {
+        return requestId.map(id -> propose(change, id)).orElseGet(() -> propose(change));
+    }
 
     /**
      * Whether changes of this format may be proposed. During a rolling upgrade they may not, and proposing one fails with

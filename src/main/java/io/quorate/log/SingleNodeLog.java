@@ -7,12 +7,14 @@ import akka.persistence.typed.PersistenceId;
 import akka.persistence.typed.RecoveryCompleted;
 import akka.persistence.typed.RecoveryFailed;
 import akka.persistence.typed.SnapshotAdapter;
+import akka.persistence.typed.SnapshotCompleted;
 import akka.persistence.typed.javadsl.CommandHandler;
 import akka.persistence.typed.javadsl.Effect;
 import akka.persistence.typed.javadsl.EventHandler;
 import akka.persistence.typed.javadsl.EventSourcedBehavior;
 import akka.persistence.typed.javadsl.RetentionCriteria;
 import akka.persistence.typed.javadsl.SignalHandler;
+import io.quorate.raft.core.log.Bytes;
 import io.quorate.raft.core.log.RequestId;
 import io.quorate.raft.core.session.Sessions;
 import io.quorate.statemachine.Change;
@@ -53,7 +55,7 @@ public final class SingleNodeLog implements ReplicatedLog {
         INSTANCE
     }
 
-    private record Proposal(long number, Change change, Optional<RequestId> request) {}
+    private record Proposal(long number, Change change, int bytes, Optional<RequestId> request) {}
 
     /** Changes that are written with one sync, at most. */
     private static final int MOST_TOGETHER = 200;
@@ -61,13 +63,17 @@ public final class SingleNodeLog implements ReplicatedLog {
     private static final int SNAPSHOT_EVERY_CHANGES = 1_000;
     private static final int KEPT_SNAPSHOTS = 2;
 
+    /** A replay may hold all events since the last snapshot in memory. */
+    private static final long SNAPSHOT_EVERY_BYTES = 16 * 1024 * 1024;
+
     private final String node;
     private final InstantSource clock;
+    private final ProposalPipeline pipeline;
     private final CompletableFuture<ClusterState> ready = new CompletableFuture<>();
     private final CompletableFuture<String> failed = new CompletableFuture<>();
     private final List<Consumer<ClusterState>> onApplied = new CopyOnWriteArrayList<>();
     private final List<Consumer<Leadership>> onLeadership = new CopyOnWriteArrayList<>();
-    private final ConcurrentMap<Long, CompletableFuture<Outcome>> underWay = new ConcurrentHashMap<>();
+    private final ConcurrentMap<Long, CompletableFuture<Bytes>> underWay = new ConcurrentHashMap<>();
     private final AtomicLong numbers = new AtomicLong();
     private final Queue<Proposal> waiting = new ConcurrentLinkedQueue<>();
 
@@ -82,9 +88,15 @@ public final class SingleNodeLog implements ReplicatedLog {
      * @param node the name under which this node leads
      * @param clock numbers the epochs: each start of the node begins a new one
      */
-    public SingleNodeLog(String node, InstantSource clock) {
+    public SingleNodeLog(String node, InstantSource clock, StoreQuota quota) {
         this.node = node;
         this.clock = clock;
+        this.pipeline = new ProposalPipeline(this, this::commit, () -> quota, clock);
+    }
+
+    /** With the default quota. */
+    public SingleNodeLog(String node, InstantSource clock) {
+        this(node, clock, StoreQuota.configured(0));
     }
 
     /** The actor that owns the journal; to be spawned once, then handed to {@link #attach}. */
@@ -109,16 +121,21 @@ public final class SingleNodeLog implements ReplicatedLog {
 
     @Override
     public CompletionStage<Outcome> propose(Change change) {
-        return propose(change, Optional.empty());
+        return pipeline.propose(change, Optional.empty());
     }
 
     @Override
     public CompletionStage<Outcome> propose(Change change, String requestId) {
-        return propose(change, Optional.of(new RequestId(requestId)));
+        return pipeline.propose(change, Optional.of(requestId));
     }
 
-    private CompletionStage<Outcome> propose(Change change, Optional<RequestId> request) {
-        CompletableFuture<Outcome> answer = new CompletableFuture<>();
+    @Override
+    public CompletionStage<Outcome> proposeForClient(Change change, Optional<String> requestId) {
+        return pipeline.proposeForClient(change, requestId);
+    }
+
+    private CompletionStage<Bytes> commit(ValidatedChange valid, Optional<RequestId> request) {
+        CompletableFuture<Bytes> answer = new CompletableFuture<>();
         ActorRef<Command> ref = actor.orElse(null);
         if (ref == null || failed.isDone()) {
             answer.completeExceptionally(new LogUnavailable("the log of this node is not running"));
@@ -126,7 +143,7 @@ public final class SingleNodeLog implements ReplicatedLog {
         }
         long number = numbers.incrementAndGet();
         underWay.put(number, answer);
-        waiting.add(new Proposal(number, change, request));
+        waiting.add(new Proposal(number, valid.change(), valid.encoded().size(), request));
         callFor(ref);
         if (failed.isDone()) {
             // It stopped meanwhile and may not have seen this one.
@@ -185,6 +202,8 @@ public final class SingleNodeLog implements ReplicatedLog {
     /** The event-sourced actor; its events are changes, and requests where the client gave an id. */
     private final class Writer extends EventSourcedBehavior<Command, Object, Kept> {
 
+        private long bytesSinceSnapshot;
+
         Writer() {
             super(PersistenceId.ofUniqueId("cluster-state"));
         }
@@ -206,20 +225,21 @@ public final class SingleNodeLog implements ReplicatedLog {
         private Effect<Object, Kept> onTake(Kept current) {
             isTold.set(false);
             List<Object> events = new ArrayList<>();
-            Map<Long, Outcome> outcomes = new LinkedHashMap<>();
+            Map<Long, Bytes> outcomes = new LinkedHashMap<>();
             Kept next = current;
             while (outcomes.size() < MOST_TOGETHER && !waiting.isEmpty()) {
                 Proposal proposal = waiting.remove();
-                Optional<Outcome> known = proposal.request().flatMap(next::outcomeOf);
+                Optional<Bytes> known = proposal.request().flatMap(next::resultOf);
                 if (known.isPresent()) {
                     outcomes.put(proposal.number(), known.get());
                     continue;
                 }
                 Transition transition = proposal.change().applyTo(next.state());
-                outcomes.put(proposal.number(), transition.outcome());
+                outcomes.put(proposal.number(), Results.encode(transition.outcome()));
                 if (proposal.request().isPresent() || transition.outcome().isDone()) {
                     Object event = event(proposal);
                     events.add(event);
+                    bytesSinceSnapshot += proposal.bytes();
                     next = next.with(event, transition);
                 }
             }
@@ -241,8 +261,8 @@ public final class SingleNodeLog implements ReplicatedLog {
                     .orElse(proposal.change());
         }
 
-        private void answer(long number, Outcome outcome) {
-            CompletableFuture<Outcome> answer = underWay.remove(number);
+        private void answer(long number, Bytes outcome) {
+            CompletableFuture<Bytes> answer = underWay.remove(number);
             if (answer != null) {
                 answer.complete(outcome);
             }
@@ -274,6 +294,7 @@ public final class SingleNodeLog implements ReplicatedLog {
             return newSignalHandlerBuilder()
                     .onSignal(RecoveryCompleted.instance(), this::onReplayed)
                     .onSignal(RecoveryFailed.class, (current, signal) -> onReplayFailed(signal))
+                    .onSignal(SnapshotCompleted.class, (current, signal) -> bytesSinceSnapshot = 0)
                     .onSignal(PostStop.instance(), current -> onStopped())
                     .build();
         }
@@ -297,6 +318,12 @@ public final class SingleNodeLog implements ReplicatedLog {
             lead(Leadership.NONE);
             failed.complete("the log has stopped");
             breakOff();
+        }
+
+        @Override
+        public boolean shouldSnapshot(Kept kept, Object event, long sequenceNr) {
+            return bytesSinceSnapshot
+                    >= Math.max(SNAPSHOT_EVERY_BYTES, kept.state().keyValues().bytes());
         }
 
         @Override

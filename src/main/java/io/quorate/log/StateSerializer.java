@@ -47,11 +47,7 @@ public final class StateSerializer extends SerializerWithStringManifest {
                     .toArray();
         }
         if (value instanceof Kept kept) {
-            byte[] state = StateCodec.encode(kept.state());
-            return new BinaryOut(state.length + 256)
-                    .putBytes(kept.sessions().encode())
-                    .putRaw(state)
-                    .toArray();
+            return kept.encoding().toArray();
         }
         return StateCodec.encode((ClusterState) value);
     }
@@ -69,7 +65,7 @@ public final class StateSerializer extends SerializerWithStringManifest {
             }
             case KEPT -> {
                 Sessions sessions = Sessions.decode(in.getBytes());
-                yield new Kept(StateCodec.decodeState(in.getRaw()), sessions);
+                yield new Kept(StateCodec.decodeState(in.getStream()), sessions);
             }
             default -> throw new IllegalArgumentException("unknown kind of stored value: " + manifest);
         };

@@ -1,5 +1,6 @@
 package io.quorate.statemachine;
 
+import com.fasterxml.jackson.annotation.JsonInclude;
 import io.quorate.model.Annotations;
 import io.quorate.model.ClusterDowntime;
 import io.quorate.model.InstanceKey;
@@ -19,6 +20,7 @@ import java.util.function.Function;
  * @param topologies what they looked like earlier; nothing in states that older versions stored
  * @param operations which operations were asked for under which id; nothing in states that older versions stored
  * @param clusters which replication cluster is which; nothing in states that older versions stored
+ * @param activatedFormat see {@link #format()}; empty in format 1
  */
 public record ClusterState(
         FleetState fleet,
@@ -29,7 +31,8 @@ public record ClusterState(
         AuditHistory audits,
         TopologyHistory topologies,
         OperationBook operations,
-        ClusterBook clusters) {
+        ClusterBook clusters,
+        @JsonInclude(JsonInclude.Include.NON_ABSENT) Optional<Integer> activatedFormat) {
 
     public static final ClusterState EMPTY = new ClusterState(
             FleetState.EMPTY,
@@ -40,7 +43,8 @@ public record ClusterState(
             AuditHistory.EMPTY,
             TopologyHistory.EMPTY,
             OperationBook.EMPTY,
-            ClusterBook.EMPTY);
+            ClusterBook.EMPTY,
+            Optional.empty());
 
     public ClusterState {
         registrations = Objects.requireNonNullElse(registrations, Registrations.EMPTY);
@@ -48,6 +52,28 @@ public record ClusterState(
         topologies = Objects.requireNonNullElse(topologies, TopologyHistory.EMPTY);
         operations = Objects.requireNonNullElse(operations, OperationBook.EMPTY);
         clusters = Objects.requireNonNullElse(clusters, ClusterBook.EMPTY);
+        activatedFormat.ifPresent(Formats::requireSupported);
+    }
+
+    /** The one of the {@link Formats} that the Raft cluster has switched to; never decreases. */
+    public int format() {
+        return activatedFormat.orElse(Formats.V1);
+    }
+
+    ClusterState withFormat(int format) {
+        return format <= format()
+                ? this
+                : new ClusterState(
+                        fleet,
+                        notes,
+                        recoveries,
+                        keyValues,
+                        registrations,
+                        audits,
+                        topologies,
+                        operations,
+                        clusters,
+                        Optional.of(format));
     }
 
     /** What is said of each server of a cluster, in the form a topology carries. */
@@ -58,46 +84,127 @@ public record ClusterState(
 
     ClusterState with(FleetState newFleet) {
         return new ClusterState(
-                newFleet, notes, recoveries, keyValues, registrations, audits, topologies, operations, clusters);
+                newFleet,
+                notes,
+                recoveries,
+                keyValues,
+                registrations,
+                audits,
+                topologies,
+                operations,
+                clusters,
+                activatedFormat);
     }
 
     ClusterState with(Notes newNotes) {
         return new ClusterState(
-                fleet, newNotes, recoveries, keyValues, registrations, audits, topologies, operations, clusters);
+                fleet,
+                newNotes,
+                recoveries,
+                keyValues,
+                registrations,
+                audits,
+                topologies,
+                operations,
+                clusters,
+                activatedFormat);
     }
 
     ClusterState with(RecoveryHistory newRecoveries) {
         return new ClusterState(
-                fleet, notes, newRecoveries, keyValues, registrations, audits, topologies, operations, clusters);
+                fleet,
+                notes,
+                newRecoveries,
+                keyValues,
+                registrations,
+                audits,
+                topologies,
+                operations,
+                clusters,
+                activatedFormat);
     }
 
     ClusterState with(KeyValues newKeyValues) {
         return new ClusterState(
-                fleet, notes, recoveries, newKeyValues, registrations, audits, topologies, operations, clusters);
+                fleet,
+                notes,
+                recoveries,
+                newKeyValues,
+                registrations,
+                audits,
+                topologies,
+                operations,
+                clusters,
+                activatedFormat);
     }
 
     ClusterState with(Registrations newRegistrations) {
         return new ClusterState(
-                fleet, notes, recoveries, keyValues, newRegistrations, audits, topologies, operations, clusters);
+                fleet,
+                notes,
+                recoveries,
+                keyValues,
+                newRegistrations,
+                audits,
+                topologies,
+                operations,
+                clusters,
+                activatedFormat);
     }
 
     ClusterState with(AuditHistory newAudits) {
         return new ClusterState(
-                fleet, notes, recoveries, keyValues, registrations, newAudits, topologies, operations, clusters);
+                fleet,
+                notes,
+                recoveries,
+                keyValues,
+                registrations,
+                newAudits,
+                topologies,
+                operations,
+                clusters,
+                activatedFormat);
     }
 
     ClusterState with(TopologyHistory newTopologies) {
         return new ClusterState(
-                fleet, notes, recoveries, keyValues, registrations, audits, newTopologies, operations, clusters);
+                fleet,
+                notes,
+                recoveries,
+                keyValues,
+                registrations,
+                audits,
+                newTopologies,
+                operations,
+                clusters,
+                activatedFormat);
     }
 
     ClusterState with(OperationBook newOperations) {
         return new ClusterState(
-                fleet, notes, recoveries, keyValues, registrations, audits, topologies, newOperations, clusters);
+                fleet,
+                notes,
+                recoveries,
+                keyValues,
+                registrations,
+                audits,
+                topologies,
+                newOperations,
+                clusters,
+                activatedFormat);
     }
 
     ClusterState with(ClusterBook newClusters) {
         return new ClusterState(
-                fleet, notes, recoveries, keyValues, registrations, audits, topologies, operations, newClusters);
+                fleet,
+                notes,
+                recoveries,
+                keyValues,
+                registrations,
+                audits,
+                topologies,
+                operations,
+                newClusters,
+                activatedFormat);
     }
 }

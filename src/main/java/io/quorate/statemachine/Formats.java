@@ -18,4 +18,20 @@ public final class Formats {
     public static final int CURRENT = V2;
 
     private Formats() {}
+
+    /** The data is intact, but was written by a newer build. */
+    public static final class Unsupported extends IllegalArgumentException {
+        private static final long serialVersionUID = 1;
+
+        private Unsupported(int format) {
+            super("the Raft cluster uses log format " + format + " and this build supports up to " + CURRENT
+                    + ": upgrade this node");
+        }
+    }
+
+    static void requireSupported(int format) {
+        if (format > CURRENT) {
+            throw new Unsupported(format);
+        }
+    }
 }

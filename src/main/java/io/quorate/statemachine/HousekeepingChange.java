@@ -2,7 +2,7 @@ package io.quorate.statemachine;
 
 import java.time.Instant;
 
-/** Removal of what is over; proposed by the leader, so that all nodes remove the same. */
+/** Upkeep of the state itself. It goes through the log so that all nodes do the same at the same point. */
 public sealed interface HousekeepingChange extends Change {
 
     /**
@@ -24,6 +24,32 @@ public sealed interface HousekeepingChange extends Change {
                     .with(state.audits().withoutOlderThan(historyAfter))
                     .with(state.operations().withoutLapsed(at))
                     .with(state.clusters().withoutLapsed(at)));
+        }
+    }
+
+    /** Removes the oldest records of a history that has outgrown its limit in bytes. */
+    record TrimHistory(History history, Instant before, Instant at) implements HousekeepingChange {
+        @Override
+        public Transition applyTo(ClusterState state) {
+            return Transition.done(history.trimmed(state, before, at));
+        }
+
+        @Override
+        public int format() {
+            return Formats.V2;
+        }
+    }
+
+    /** Switches the Raft cluster to a format for good. A node that does not support the format stops at this entry. */
+    record ActivateFormat(int version) implements HousekeepingChange {
+        @Override
+        public Transition applyTo(ClusterState state) {
+            return Transition.done(state.withFormat(version));
+        }
+
+        @Override
+        public int format() {
+            return Math.max(Formats.V2, version);
         }
     }
 }

@@ -9,11 +9,19 @@ import java.util.SortedSet;
 /** Changes of the key-value store. Done carries the store's revision. */
 public sealed interface KeyValueChange extends Change {
 
+    /** The pairs that the change sets. */
+    SortedMap<String, String> puts();
+
     /**
      * Sets all pairs at once, so that a reader never sees a new host with an old port. Refused whole when a key or a value
      * is too long.
      */
     record PutKeyValues(SortedMap<String, String> pairs) implements KeyValueChange {
+        @Override
+        public SortedMap<String, String> puts() {
+            return pairs;
+        }
+
         @Override
         public Transition applyTo(ClusterState state) {
             Optional<String> problem = KeyValueChange.problemWith(pairs);

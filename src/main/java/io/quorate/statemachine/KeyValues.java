@@ -25,7 +25,7 @@ public final class KeyValues {
     public static final int LONGEST_KEY_BYTES = 512;
     public static final int LONGEST_VALUE_BYTES = 512 * 1024;
 
-    public static final KeyValues EMPTY = new KeyValues(TreePMap.empty(), 0, RecentWrites.from(0));
+    public static final KeyValues EMPTY = new KeyValues(TreePMap.empty(), 0, 0, RecentWrites.from(0));
 
     /**
      * A value and which write put it there.
@@ -36,17 +36,22 @@ public final class KeyValues {
 
     private final TreePMap<String, Entry> entries;
     private final long revision;
+    private final long bytes;
     private final RecentWrites recent;
 
-    private KeyValues(TreePMap<String, Entry> entries, long revision, RecentWrites recent) {
+    private KeyValues(TreePMap<String, Entry> entries, long revision, long bytes, RecentWrites recent) {
         this.entries = entries;
         this.revision = revision;
+        this.bytes = bytes;
         this.recent = recent;
     }
 
     /** A store as it was stored; knows nothing of how it came about. */
     public static KeyValues of(SortedMap<String, Entry> entries, long revision) {
-        return new KeyValues(Persistent.map(entries), revision, RecentWrites.from(revision));
+        long bytes = entries.entrySet().stream()
+                .mapToLong(entry -> bytesOf(entry.getKey(), entry.getValue()))
+                .sum();
+        return new KeyValues(Persistent.map(entries), revision, bytes, RecentWrites.from(revision));
     }
 
     /** Why a key cannot be stored; empty when it can. */
@@ -76,6 +81,24 @@ public final class KeyValues {
     /** How many writes there were. */
     public long revision() {
         return revision;
+    }
+
+    /** The {@link Footprint} of all keys and values. */
+    public long bytes() {
+        return bytes;
+    }
+
+    /** How much {@link #bytes()} would grow if these pairs were written; negative if it would shrink. */
+    public long growth(SortedMap<String, String> puts) {
+        long growth = 0;
+        for (Map.Entry<String, String> put : puts.entrySet()) {
+            growth += Footprint.ofPair(put.getKey(), put.getValue()) - bytesOf(put.getKey(), entries.get(put.getKey()));
+        }
+        return growth;
+    }
+
+    private static long bytesOf(String key, @Nullable Entry entry) {
+        return entry == null ? 0 : Footprint.ofPair(key, entry.value());
     }
 
     public int size() {
@@ -141,17 +164,19 @@ public final class KeyValues {
         long next = revision + 1;
         TreePMap<String, Entry> changed = entries;
         RecentWrites writes = recent;
+        long newBytes = bytes + growth(puts);
         for (Map.Entry<String, String> put : puts.entrySet()) {
             changed = changed.plus(put.getKey(), new Entry(put.getValue(), next));
             writes = writes.plus(new KeyWrite(next, put.getKey(), Optional.of(put.getValue())));
         }
         for (String key : deletes) {
             if (changed.containsKey(key)) {
+                newBytes -= bytesOf(key, changed.get(key));
                 changed = changed.minus(key);
                 writes = writes.plus(new KeyWrite(next, key, Optional.empty()));
             }
         }
-        return writes == recent ? this : new KeyValues(changed, next, writes);
+        return writes == recent ? this : new KeyValues(changed, next, newBytes, writes);
     }
 
     @Override

@@ -51,7 +51,7 @@ final class KeyValuesForm {
                         readPairs(in, entries);
                         revision = entries.isEmpty() ? 0 : 1;
                     }
-                    default -> in.skipChildren();
+                    default -> context.handleUnknownProperty(in, this, KeyValues.class, field);
                 }
             }
             return KeyValues.of(entries, revision);

@@ -3,10 +3,14 @@ package io.quorate.statemachine;
 import com.fasterxml.jackson.annotation.JsonAutoDetect;
 import com.fasterxml.jackson.annotation.JsonTypeInfo;
 import com.fasterxml.jackson.annotation.PropertyAccessor;
+import com.fasterxml.jackson.core.JsonFactory;
 import com.fasterxml.jackson.core.JsonGenerator;
+import com.fasterxml.jackson.core.JsonParser;
 import com.fasterxml.jackson.core.JsonProcessingException;
+import com.fasterxml.jackson.core.JsonToken;
+import com.fasterxml.jackson.core.StreamReadConstraints;
+import com.fasterxml.jackson.core.StreamWriteFeature;
 import com.fasterxml.jackson.databind.DeserializationContext;
-import com.fasterxml.jackson.databind.DeserializationFeature;
 import com.fasterxml.jackson.databind.JsonSerializer;
 import com.fasterxml.jackson.databind.KeyDeserializer;
 import com.fasterxml.jackson.databind.ObjectMapper;
@@ -24,13 +28,16 @@ import com.fasterxml.jackson.datatype.jdk8.Jdk8Module;
 import com.fasterxml.jackson.datatype.jsr310.JavaTimeModule;
 import io.quorate.model.InstanceKey;
 import java.io.IOException;
+import java.io.InputStream;
+import java.io.OutputStream;
+import java.nio.charset.StandardCharsets;
 import java.util.Collections;
 import java.util.Map;
 import java.util.TreeMap;
 
 /**
  * The wire form of changes and of the whole state: CBOR. A change carries its name ({@link #NAMES}), not its class, so
- * that a class may be renamed. Fields that a reader does not know are skipped, so that a newer node's log can be read.
+ * that a class may be renamed. An unknown field is an error, since skipping it would make nodes diverge ({@link Formats}).
  * Changes of key-value pairs, of which there may be thousands each second, have a shorter form ({@link KeyValueForm}).
  *
  * <p>Safe for use by several threads.
@@ -39,6 +46,9 @@ public final class StateCodec {
 
     /** The name on the wire of each kind of change; a name, once given, is never given another meaning. */
     public static final Map<String, Class<? extends Change>> NAMES = names();
+
+    /** The longest map key, in UTF-8, that a node of format 1 can read. */
+    public static final int LONGEST_NAME_BYTES = 50_000;
 
     private static final ObjectMapper MAPPER = mapper();
 
@@ -81,6 +91,8 @@ public final class StateCodec {
         names.put("ack-recovery", RecoveryChange.Acknowledge.class);
         names.put("set-recoveries-disabled", RecoveryChange.SetRecoveriesDisabled.class);
         names.put("remove-lapsed", HousekeepingChange.RemoveLapsed.class);
+        names.put("trim-history", HousekeepingChange.TrimHistory.class);
+        names.put("activate-format", HousekeepingChange.ActivateFormat.class);
         names.put("put-key-values", KeyValueChange.PutKeyValues.class);
         names.put("write-key-values", KeyValueChange.WriteKeyValues.class);
         names.put("submit-pool-instances", RegistrationChange.SubmitPool.class);
@@ -111,6 +123,14 @@ public final class StateCodec {
         // Half a character, as JSON can say it and a shortened text may end with it, is no reason to stop.
         CBORFactory factory = CBORFactory.builder()
                 .enable(CBORGenerator.Feature.LENIENT_UTF_ENCODING)
+                // Whatever was stored must be readable; limits apply before a change is proposed.
+                .streamReadConstraints(StreamReadConstraints.builder()
+                        .maxNameLength(Integer.MAX_VALUE)
+                        .maxStringLength(Integer.MAX_VALUE)
+                        .build())
+                // Users choose map keys. A symbol table would retain them, and fail on many hash collisions.
+                .disable(JsonFactory.Feature.CANONICALIZE_FIELD_NAMES)
+                .disable(StreamWriteFeature.AUTO_CLOSE_TARGET)
                 .build();
         CBORMapper mapper = CBORMapper.builder(factory)
                 .addModules(new Jdk8Module(), new JavaTimeModule(), keys)
@@ -120,7 +140,6 @@ public final class StateCodec {
                 .visibility(PropertyAccessor.CREATOR, JsonAutoDetect.Visibility.ANY)
                 .disable(SerializationFeature.WRITE_DATES_AS_TIMESTAMPS)
                 .disable(SerializationFeature.WRITE_DURATIONS_AS_TIMESTAMPS)
-                .disable(DeserializationFeature.FAIL_ON_UNKNOWN_PROPERTIES)
                 .build();
         NAMES.forEach((name, type) -> mapper.registerSubtypes(new NamedType(type, name)));
         return mapper;
@@ -134,6 +153,11 @@ public final class StateCodec {
         return write(MAPPER.writerFor(ClusterState.class), state);
     }
 
+    /** Writes the same bytes as {@link #encode(ClusterState)}, and leaves the stream open. */
+    public static void encode(ClusterState state, OutputStream out) throws IOException {
+        MAPPER.writerFor(ClusterState.class).writeValue(out, state);
+    }
+
     /** @throws IllegalArgumentException when the bytes are no change that this version knows */
     public static Change decodeChange(byte[] bytes) {
         return KeyValueForm.isForm(bytes) ? KeyValueForm.decode(bytes) : read(CHANGE, Change.class, bytes);
@@ -142,6 +166,30 @@ public final class StateCodec {
     /** @throws IllegalArgumentException when the bytes are no state */
     public static ClusterState decodeState(byte[] bytes) {
         return read(MAPPER.reader(), ClusterState.class, bytes);
+    }
+
+    /** @throws IllegalArgumentException when the bytes are no state */
+    public static ClusterState decodeState(InputStream in) {
+        try {
+            return MAPPER.readValue(in, ClusterState.class);
+        } catch (IOException e) {
+            throw new IllegalArgumentException("cannot decode the state: " + e.getMessage(), e);
+        }
+    }
+
+    /** The length in UTF-8 of the longest field name or map key in a CBOR document. */
+    public static int longestName(byte[] encoded) {
+        int longest = 0;
+        try (JsonParser in = MAPPER.createParser(encoded)) {
+            for (JsonToken token = in.nextToken(); token != null; token = in.nextToken()) {
+                if (token == JsonToken.FIELD_NAME) {
+                    longest = Math.max(longest, in.currentName().getBytes(StandardCharsets.UTF_8).length);
+                }
+            }
+        } catch (IOException e) {
+            throw new IllegalArgumentException("cannot decode " + encoded.length + " bytes: " + e.getMessage(), e);
+        }
+        return longest;
     }
 
     private static byte[] write(ObjectWriter writer, Object value) {

@@ -1,23 +1,32 @@
 package io.quorate.log;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import akka.actor.typed.ActorSystem;
 import akka.actor.typed.javadsl.Behaviors;
 import com.typesafe.config.Config;
 import com.typesafe.config.ConfigFactory;
+import io.quorate.model.RecoveryStep;
 import io.quorate.raft.actor.AkkaSettings;
 import io.quorate.raft.actor.RaftNode;
 import io.quorate.raft.actor.RaftNodeSettings;
 import io.quorate.sandbox.FreePort;
 import io.quorate.statemachine.Change;
+import io.quorate.statemachine.ClusterState;
 import io.quorate.statemachine.Formats;
+import io.quorate.statemachine.History;
+import io.quorate.statemachine.HousekeepingChange;
+import io.quorate.statemachine.KeyValueChange;
 import io.quorate.statemachine.Outcome;
 import io.quorate.statemachine.RecoveryChange;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.time.Instant;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
@@ -26,10 +35,12 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** What a member says of its version decides what may be proposed. */
+/** What the members advertise decides what may be proposed. */
 class MixedVersionsTest {
 
     private static final Change OLD = new RecoveryChange.SetRecoveriesDisabled(true);
+
+    private static final Change NEW = new HousekeepingChange.TrimHistory(History.AUDITS, Instant.EPOCH, Instant.EPOCH);
 
     @TempDir
     private Path folder;
@@ -42,7 +53,7 @@ class MixedVersionsTest {
         int port = FreePort.take();
         RaftNodeSettings settings = RaftNodeSettings.at("127.0.0.1", port, List.of("127.0.0.1:" + port))
                 .withVersion("0.1.0");
-        log = new RaftLog(settings);
+        log = new RaftLog(settings, StoreQuota.configured(1));
         String file = folder.resolve("log.db").toString();
         Config config = ConfigFactory.parseMap(Map.of(
                         "quorate.journal.store.sqlite.file", file, "quorate.snapshot-store.store.sqlite.file", file))
@@ -85,9 +96,43 @@ class MixedVersionsTest {
 
         assertThat(log.supports(Formats.V2)).isFalse();
         assertThat(await(log.propose(OLD))).matches(Outcome::isDone);
+        assertThatThrownBy(() -> await(log.propose(NEW))).hasCauseInstanceOf(LogUnavailable.class);
+        assertThat(log.state().format()).isEqualTo(Formats.V1);
 
         await(log.remove("old"));
 
         assertThat(log.supports(Formats.V2)).isTrue();
+    }
+
+    @Test
+    void anActivatedFormatStaysWhenAMemberIsAddedAndTheSmallestQuotaApplies() {
+        await(log.propose(OLD));
+        await(log.add("new", "127.0.0.1:" + FreePort.take(), Map.of(Capabilities.QUOTA, "100")));
+        Change put = new KeyValueChange.PutKeyValues(new TreeMap<>(Map.of("k", "v")));
+
+        assertThat(await(log.propose(NEW))).matches(Outcome::isDone);
+        assertThatThrownBy(() -> await(log.proposeForClient(put, Optional.empty())))
+                .hasCauseInstanceOf(ChangeRejected.class);
+        assertThat(await(log.propose(put))).matches(Outcome::isDone);
+    }
+
+    @Test
+    void format2BoundsHistoriesInBytes() {
+        CompletableFuture<ClusterState> trimmed = new CompletableFuture<>();
+        log.onApplied(state -> {
+            if (state.recoveries().nextId() > 20 && state.recoveries().steps().size() <= 16) {
+                trimmed.complete(state);
+            }
+        });
+
+        for (int i = 1; i <= 20; i++) {
+            await(log.propose(new RecoveryChange.RecordSteps(
+                    "u", List.of(new RecoveryChange.RecordSteps.Step(Instant.ofEpochSecond(i), "x".repeat(500_000))))));
+        }
+
+        assertThat(await(trimmed).recoveries().steps())
+                .extracting(RecoveryStep::id)
+                .startsWith(5L)
+                .endsWith(20L);
     }
 }

@@ -24,6 +24,7 @@ public enum ProblemCode {
     NOT_SET(404, "There is nothing set", "Set it with PUT."),
     METHOD_NOT_ALLOWED(405, "The path does not take this method", "Use one of the methods in the header Allow."),
     REFUSED_BY_STATE(409, "The present state forbids it", "Look at the present state, then decide."),
+    REQUEST_ID_REUSED(409, "The request ID belongs to another request", "Send the request with a new X-Request-Id."),
     NO_GROUP(409, "This node is alone", "Ask a node of a group."),
     CHANGED_MEANWHILE(
             412, "It is not any more what the condition says", "GET it again, then decide with its new ETag."),
@@ -41,6 +42,7 @@ public enum ProblemCode {
     INTERNAL_ERROR(500, "We are wrong", "Look into the log of this node and report the error."),
     NO_LEADER(503, "Nothing can be changed now", "Nothing was changed: repeat the request after Retry-After seconds."),
     TOO_MANY_WATCHERS(503, "Too many clients watch", "Close some, or ask another node."),
+    STORE_FULL(507, "The store is full", "Delete entries, or raise StoreQuotaMegabytes and the heap on every node."),
     OUTCOME_UNKNOWN(
             504,
             "It is not known whether it took effect",

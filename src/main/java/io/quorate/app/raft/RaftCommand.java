@@ -16,7 +16,7 @@ import picocli.CommandLine.Spec;
         name = "raft",
         mixinStandardHelpOptions = true,
         description = "Shows and changes the group of nodes. Any node can be asked; the leader carries it out.",
-        subcommands = RecoverCommand.class)
+        subcommands = {RecoverCommand.class, SkipEntryCommand.class})
 public final class RaftCommand implements Runnable {
 
     private static final String MEMBER = "Its id or its address; the usual port may be left out.";

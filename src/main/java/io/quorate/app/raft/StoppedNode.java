@@ -3,6 +3,7 @@ package io.quorate.app.raft;
 import akka.actor.typed.ActorRef;
 import akka.actor.typed.ActorSystem;
 import akka.actor.typed.Behavior;
+import akka.actor.typed.javadsl.ActorContext;
 import akka.actor.typed.javadsl.Behaviors;
 import com.typesafe.config.ConfigFactory;
 import io.quorate.config.Configuration;
@@ -10,6 +11,8 @@ import io.quorate.config.mapping.ToJournal;
 import io.quorate.config.mapping.ToRaft;
 import io.quorate.raft.actor.RaftNodeSettings;
 import io.quorate.raft.actor.storage.LogWriter;
+import io.quorate.raft.actor.storage.SnapshotLoader;
+import io.quorate.raft.actor.storage.StoredSnapshot;
 import io.quorate.raft.core.log.DurableState;
 import io.quorate.raft.core.log.Entry;
 import io.quorate.raft.core.log.SnapshotMeta;
@@ -23,6 +26,7 @@ import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
 import java.util.stream.Collectors;
 
 /**
@@ -33,10 +37,16 @@ final class StoppedNode implements AutoCloseable {
 
     private static final long SECONDS = 120;
 
+    /** Work that needs the guardian's context. */
+    private interface Task {
+        void run(ActorContext<Task> context, ActorRef<LogWriter.Command> writer);
+    }
+
     private final RaftNodeSettings settings;
-    private final ActorSystem<LogWriter.Append> system;
+    private final ActorSystem<Task> system;
     private final CompletableFuture<LogWriter.Recovered> recovered;
     private final CompletableFuture<Long> written;
+    private final CompletableFuture<SnapshotLoader.Answer> loaded = new CompletableFuture<>();
 
     private StoppedNode(Configuration configuration) {
         settings = ToRaft.settings(configuration);
@@ -52,28 +62,53 @@ final class StoppedNode implements AutoCloseable {
         return node;
     }
 
-    private Behavior<LogWriter.Append> owner() {
+    private Behavior<Task> owner() {
         return Behaviors.setup(context -> {
-            ActorRef<LogWriter.Command> writer = LogWriter.spawn(
-                    context,
-                    new LogWriter.Place(
-                            settings.group(),
-                            settings.node(),
-                            settings.journalPlugin(),
-                            settings.snapshotPlugin(),
-                            settings.dataFolder()
-                                    .map(folder -> folder.resolve("raft-" + settings.group() + ".marker"))),
-                    context.messageAdapter(LogWriter.Event.class, event -> {
-                        took(event);
-                        return new LogWriter.Append(0, List.of());
-                    }));
-            return Behaviors.receiveMessage(append -> {
-                if (!append.writes().isEmpty()) {
-                    writer.tell(append);
-                }
+            ActorRef<LogWriter.Command> writer =
+                    LogWriter.spawn(context, place(), listener(context, LogWriter.Event.class, this::took));
+            return Behaviors.receiveMessage(task -> {
+                task.run(context, writer);
                 return Behaviors.same();
             });
         });
+    }
+
+    private static <T> ActorRef<T> listener(ActorContext<Task> guardian, Class<T> type, Consumer<T> action) {
+        return guardian.messageAdapter(type, message -> (context, writer) -> action.accept(message));
+    }
+
+    private LogWriter.Place place() {
+        return new LogWriter.Place(
+                settings.group(),
+                settings.node(),
+                settings.journalPlugin(),
+                settings.snapshotPlugin(),
+                settings.dataFolder().map(folder -> folder.resolve("raft-" + settings.group() + ".marker")));
+    }
+
+    /** The journal as it was when it was opened. */
+    DurableState durable() {
+        return await(recovered).durable();
+    }
+
+    /** The snapshot that the log continues. */
+    Optional<StoredSnapshot> snapshot() {
+        return durable().snapshot().map(meta -> {
+            system.tell((context, writer) -> SnapshotLoader.load(
+                    context, place(), meta.index(), listener(context, SnapshotLoader.Answer.class, loaded::complete)));
+            SnapshotLoader.Answer answer = await(loaded);
+            if (answer instanceof SnapshotLoader.NotLoaded not) {
+                throw new IllegalStateException("the snapshot of entry " + meta.index() + " cannot be read: "
+                        + not.reason() + ". Rebuild this node from the others");
+            }
+            return ((SnapshotLoader.Loaded) answer).snapshot();
+        });
+    }
+
+    /** Makes the writes durable in one transaction; at most once. */
+    void write(List<Write> writes) {
+        system.tell((context, writer) -> writer.tell(new LogWriter.Append(1, writes)));
+        await(written);
     }
 
     private void took(LogWriter.Event event) {
@@ -139,12 +174,8 @@ final class StoppedNode implements AutoCloseable {
                 term,
                 Math.max(durable.lastStampMillis(), System.currentTimeMillis()),
                 new Entry.Membership(new io.quorate.raft.core.membership.Configuration(group, List.of(self))));
-        system.tell(new LogWriter.Append(
-                1,
-                List.of(
-                        new Write.HardState(term, Optional.of(settings.node())),
-                        new Write.Splice(index, List.of(entry)))));
-        await(written);
+        write(List.of(
+                new Write.HardState(term, Optional.of(settings.node())), new Write.Splice(index, List.of(entry))));
         return "Done: group " + group + ", member " + settings.node() + ". Start this node; when it leads, empty the"
                 + " RaftDataDir of each other node, start it, and let it in with \"quorate raft add HOST:PORT\".";
     }

@@ -66,7 +66,15 @@ final class RaftKeys {
                     .atLeast(1024)
                     .from(Origin.QUORATE)
                     .restart()
-                    .says("Bytes of changes after which a snapshot is taken, if that comes first."),
+                    .says(
+                            "Bytes of changes after which a snapshot is taken, if that comes first; at most 1/128 of the heap is used."),
+            count("StoreQuotaMegabytes", 0)
+                    .between(0, 512)
+                    .from(Origin.QUORATE)
+                    .restart()
+                    .says(
+                            "Size limit of the key-value store in MiB, with or without Raft; the limits of metadata and histories"
+                                    + " follow from it. 0 = an eighth of the heap, at most 512. The smallest value among the nodes applies."),
             count("RaftKeepEntries", 5_000)
                     .from(Origin.QUORATE)
                     .restart()

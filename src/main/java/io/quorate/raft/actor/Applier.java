@@ -6,13 +6,13 @@ import akka.actor.typed.javadsl.AbstractBehavior;
 import akka.actor.typed.javadsl.ActorContext;
 import akka.actor.typed.javadsl.Behaviors;
 import akka.actor.typed.javadsl.Receive;
+import io.quorate.journal.StreamedSnapshot;
 import io.quorate.raft.actor.storage.StoredSnapshot;
 import io.quorate.raft.core.log.Bytes;
 import io.quorate.raft.core.log.Entry;
 import io.quorate.raft.core.log.RequestId;
 import io.quorate.raft.core.log.SnapshotMeta;
 import io.quorate.raft.core.membership.Configuration;
-import io.quorate.raft.core.session.Sessions;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -61,7 +61,7 @@ final class Applier<S> extends AbstractBehavior<Applier.Command> {
     record AppliedTo(long index) implements Event {}
 
     /** A state at an entry, and how to make bytes of it; {@code meta} is empty before the first entry. */
-    record Captured(Optional<SnapshotMeta> meta, Supplier<StoredSnapshot> bytes) implements Event {}
+    record Captured(Optional<SnapshotMeta> meta, Supplier<StreamedSnapshot> bytes) implements Event {}
 
     /** The state machine cannot go on. */
     record Broken(String reason) implements Event {}
@@ -70,13 +70,10 @@ final class Applier<S> extends AbstractBehavior<Applier.Command> {
 
     private record Answer(CompletableFuture<Bytes> to, Bytes result) {}
 
-    private final StateMachine<S> machine;
+    private final AppliedState<S> current;
     private final Board<S> board;
     private final ActorRef<Event> owner;
 
-    private S state;
-    private ShellState shell = ShellState.EMPTY;
-    private Sessions sessions = Sessions.EMPTY;
     private long index;
     private long term;
     private long stampMillis;
@@ -89,10 +86,9 @@ final class Applier<S> extends AbstractBehavior<Applier.Command> {
 
     private Applier(ActorContext<Command> context, StateMachine<S> machine, Board<S> board, ActorRef<Event> owner) {
         super(context);
-        this.machine = machine;
+        this.current = new AppliedState<>(machine);
         this.board = board;
         this.owner = owner;
-        this.state = machine.empty();
     }
 
     static <S> Behavior<Command> create(StateMachine<S> machine, Board<S> board, ActorRef<Event> owner) {
@@ -122,7 +118,8 @@ final class Applier<S> extends AbstractBehavior<Applier.Command> {
                 apply(entry, answers);
             } catch (RuntimeException e) {
                 owner.tell(new Broken("Entry " + entry.index() + " of the log cannot be applied: " + e.getMessage()
-                        + ". The state would differ from that of other nodes, so this node stops"));
+                        + ". The state would differ from that of other nodes, so this node stops."
+                        + " If every node stops at this entry, see \"quorate raft skip-entry --help\""));
                 return Behaviors.stopped();
             }
         }
@@ -139,7 +136,7 @@ final class Applier<S> extends AbstractBehavior<Applier.Command> {
         }
         Bytes result = Bytes.EMPTY;
         if (entry.content() instanceof Entry.Command command) {
-            Bytes applied = apply(entry, command);
+            Bytes applied = current.apply(command, entry.index(), Math.max(stampMillis, entry.stampMillis()));
             result = applied;
             command.request().map(byRequest::remove).ifPresent(waiting -> answers.add(new Answer(waiting, applied)));
         } else if (entry.content() instanceof Entry.Membership membership) {
@@ -150,27 +147,6 @@ final class Applier<S> extends AbstractBehavior<Applier.Command> {
         term = entry.term();
         stampMillis = Math.max(stampMillis, entry.stampMillis());
         answer(entry, result, answers);
-    }
-
-    private Bytes apply(Entry entry, Entry.Command command) {
-        Optional<Bytes> known = command.request().flatMap(sessions::result);
-        if (known.isPresent()) {
-            return known.get();
-        }
-        Bytes result = Bytes.EMPTY;
-        ShellCommand decoded = ShellCommand.decode(command.data());
-        if (decoded instanceof ShellCommand.ForMachine own) {
-            StateMachine.Applied<S> applied =
-                    machine.apply(state, own.data(), entry.index(), Math.max(stampMillis, entry.stampMillis()));
-            state = applied.state();
-            result = applied.result();
-        } else {
-            shell = shell.with(decoded);
-        }
-        if (command.request().isPresent()) {
-            sessions = sessions.remember(command.request().get(), result, entry.stampMillis());
-        }
-        return result;
     }
 
     private void answer(Entry entry, Bytes result, List<Answer> answers) {
@@ -189,7 +165,7 @@ final class Applier<S> extends AbstractBehavior<Applier.Command> {
     }
 
     private void publish() {
-        board.publish(new Board.View<>(state, index, stampMillis, shell));
+        board.publish(new Board.View<>(current.state(), index, stampMillis, current.shell()));
         board.tellApplied();
     }
 
@@ -215,7 +191,7 @@ final class Applier<S> extends AbstractBehavior<Applier.Command> {
     }
 
     private Behavior<Command> onExpectRequest(ExpectRequest expect) {
-        Optional<Bytes> known = sessions.result(expect.request());
+        Optional<Bytes> known = current.result(expect.request());
         if (known.isPresent()) {
             expect.answer().complete(known.get());
         } else {
@@ -238,10 +214,7 @@ final class Applier<S> extends AbstractBehavior<Applier.Command> {
             return this;
         }
         try {
-            StoredSnapshot.Content content = restore.snapshot().content();
-            state = machine.restore(content.state());
-            sessions = Sessions.decode(content.sessions());
-            shell = ShellState.decode(content.shell());
+            current.restore(restore.snapshot());
         } catch (RuntimeException e) {
             owner.tell(new Broken(
                     "The snapshot of entry " + restore.meta().index() + " cannot be read: " + e.getMessage()));
@@ -267,21 +240,16 @@ final class Applier<S> extends AbstractBehavior<Applier.Command> {
                                 "a snapshot was taken over that may or may not contain the change")));
         skipped.clear();
         byRequest.entrySet().removeIf(waiting -> {
-            Optional<Bytes> result = sessions.result(waiting.getKey());
+            Optional<Bytes> result = current.result(waiting.getKey());
             result.ifPresent(waiting.getValue()::complete);
             return result.isPresent();
         });
     }
 
     private Behavior<Command> onCapture(Capture capture) {
-        S taken = state;
-        Sessions takenSessions = sessions;
-        ShellState takenShell = shell;
         Optional<SnapshotMeta> meta =
                 configuration.map(c -> new SnapshotMeta(index, term, stampMillis, c, configurationIndex));
-        Supplier<StoredSnapshot> bytes = () -> StoredSnapshot.of(new StoredSnapshot.Content(
-                meta.orElseThrow(), takenSessions.encode(), takenShell.encode(), machine.snapshot(taken)));
-        capture.replyTo().tell(new Captured(meta, bytes));
+        capture.replyTo().tell(new Captured(meta, current.capture(meta)));
         return this;
     }
 

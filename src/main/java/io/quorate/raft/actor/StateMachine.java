@@ -1,6 +1,9 @@
 package io.quorate.raft.actor;
 
 import io.quorate.raft.core.log.Bytes;
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.OutputStream;
 
 /**
  * What the group agrees about. Pure and deterministic: the same commands in the same order give the same states and
@@ -20,11 +23,16 @@ public interface StateMachine<S> {
      */
     Applied<S> apply(S state, Bytes command, long index, long stampMillis);
 
-    /** The state as bytes; may take long. */
-    Bytes snapshot(S state);
+    /** Whether every node that reaches this state supports {@code Sessions.extended()}. */
+    default boolean usesExtendedSessions(S state) {
+        return false;
+    }
+
+    /** Writes the state, the same bytes at every call, and leaves the stream open; may take long. */
+    void snapshot(S state, OutputStream out) throws IOException;
 
     /** @throws IllegalArgumentException when the bytes are no state */
-    S restore(Bytes snapshot);
+    S restore(InputStream snapshot);
 
     /** The state after a command, and what its proposer is answered. */
     record Applied<S>(S state, Bytes result) {}

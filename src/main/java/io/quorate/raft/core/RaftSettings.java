@@ -62,4 +62,22 @@ public record RaftSettings(
                 8 * 1024 * 1024,
                 5_000);
     }
+
+    /** The log is kept in memory, up to 17 times {@code snapshotBytes}; a small heap therefore lowers that setting. */
+    public RaftSettings fittedTo(long heapBytes) {
+        return new RaftSettings(
+                electionTimeout,
+                heartbeat,
+                lease,
+                leaseReads,
+                maxAppendBytes,
+                maxAppendEntries,
+                maxInflightMessages,
+                maxInflightBytes,
+                maxPendingProposals,
+                maxPendingBytes,
+                snapshotEntries,
+                (int) Math.min(snapshotBytes, heapBytes / 128),
+                keepEntries);
+    }
 }

@@ -107,6 +107,7 @@ class CatalogueTest {
                         "DataCenter=",
                         "RaftSnapshotEntries=10000",
                         "RaftSnapshotBytes=8388608",
+                        "StoreQuotaMegabytes=0",
                         "RaftKeepEntries=5000",
                         "RaftJoin=[]",
                         "RaftJoinTimeoutSeconds=0",

@@ -1,6 +1,11 @@
 package io.quorate.raft.actor;
 
 import io.quorate.raft.core.log.Bytes;
+import java.io.BufferedReader;
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.InputStreamReader;
+import java.io.OutputStream;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
@@ -21,13 +26,15 @@ final class Words implements StateMachine<List<String>> {
     }
 
     @Override
-    public Bytes snapshot(List<String> state) {
-        return bytes(String.join("\n", state));
+    public void snapshot(List<String> state, OutputStream out) throws IOException {
+        out.write(String.join("\n", state).getBytes(StandardCharsets.UTF_8));
     }
 
     @Override
-    public List<String> restore(Bytes snapshot) {
-        return snapshot.size() == 0 ? List.of() : List.of(text(snapshot).split("\n"));
+    public List<String> restore(InputStream snapshot) {
+        return new BufferedReader(new InputStreamReader(snapshot, StandardCharsets.UTF_8))
+                .lines()
+                .toList();
     }
 
     static Bytes bytes(String text) {

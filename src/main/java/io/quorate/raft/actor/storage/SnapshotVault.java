@@ -10,6 +10,7 @@ import akka.persistence.Recovery;
 import akka.persistence.SaveSnapshotFailure;
 import akka.persistence.SaveSnapshotSuccess;
 import akka.persistence.SnapshotSelectionCriteria;
+import io.quorate.journal.StreamedSnapshot;
 import io.quorate.raft.core.log.SnapshotMeta;
 import java.util.ArrayDeque;
 import java.util.Deque;
@@ -27,7 +28,7 @@ public class SnapshotVault extends AbstractPersistentActor {
     public sealed interface Command {}
 
     /** Store this; answered by {@link Stored} or {@link NotStored}. */
-    public record Save(SnapshotMeta meta, Supplier<StoredSnapshot> content, ActorRef<Answer> replyTo)
+    public record Save(SnapshotMeta meta, Supplier<StreamedSnapshot> content, ActorRef<Answer> replyTo)
             implements Command {}
 
     /** Snapshots before this index are no longer needed. */
@@ -133,8 +134,8 @@ public class SnapshotVault extends AbstractPersistentActor {
         Save save = waiting.element();
         try {
             savingIndex = save.meta().index();
-            StoredSnapshot content = save.content().get();
-            savingBytes = content.bytes().size();
+            StreamedSnapshot content = save.content().get();
+            savingBytes = content.encoding().size();
             saveSnapshot(content);
         } catch (RuntimeException e) {
             answer(new NotStored(save.meta(), String.valueOf(e.getMessage())));

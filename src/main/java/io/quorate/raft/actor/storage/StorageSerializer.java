@@ -1,6 +1,7 @@
 package io.quorate.raft.actor.storage;
 
 import akka.serialization.SerializerWithStringManifest;
+import io.quorate.journal.StreamedSnapshot;
 import io.quorate.raft.core.log.Bytes;
 
 /** Akka's door to the stored forms: events of the log's journal, and snapshots, which are bytes already. */
@@ -24,7 +25,7 @@ public final class StorageSerializer extends SerializerWithStringManifest {
     public byte[] toBinary(Object value) {
         return value instanceof JournalEvent event
                 ? JournalEventCodec.encode(event)
-                : ((StoredSnapshot) value).bytes().unsafeArray();
+                : ((StreamedSnapshot) value).encoding().toArray();
     }
 
     @Override

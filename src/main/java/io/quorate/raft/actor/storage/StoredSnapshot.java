@@ -1,13 +1,16 @@
 package io.quorate.raft.actor.storage;
 
+import io.quorate.journal.SnapshotEncoding;
+import io.quorate.journal.StreamedSnapshot;
 import io.quorate.raft.actor.wire.BinaryIn;
 import io.quorate.raft.actor.wire.BinaryOut;
 import io.quorate.raft.actor.wire.EntryCodec;
 import io.quorate.raft.core.log.Bytes;
 import io.quorate.raft.core.log.SnapshotMeta;
+import java.io.InputStream;
 
 /** A snapshot as one piece of bytes: the same in the store and on the way to another node. */
-public record StoredSnapshot(Bytes bytes) {
+public record StoredSnapshot(Bytes bytes) implements StreamedSnapshot {
 
     private static final byte VERSION = 1;
 
@@ -16,17 +19,24 @@ public record StoredSnapshot(Bytes bytes) {
      *
      * @param sessions the table of answered requests
      * @param shell what the shell itself keeps in the replicated state
-     * @param state the state machine's
+     * @param state the state machine's; a view of the snapshot's bytes that can be read once
      */
-    public record Content(SnapshotMeta meta, Bytes sessions, Bytes shell, Bytes state) {}
+    public record Content(SnapshotMeta meta, Bytes sessions, Bytes shell, InputStream state) {}
 
-    public static StoredSnapshot of(Content content) {
-        BinaryOut out =
-                new BinaryOut(1024 + content.sessions().size() + content.state().size());
-        out.putByte(VERSION);
-        EntryCodec.putSnapshotMeta(out, content.meta());
-        out.putBytes(content.sessions()).putBytes(content.shell()).putBytes(content.state());
-        return new StoredSnapshot(Bytes.owning(out.toArray()));
+    /** A snapshot that is encoded while it is stored, and is loaded as a {@link StoredSnapshot}. */
+    public record Unwritten(SnapshotEncoding encoding) implements StreamedSnapshot {}
+
+    public static Unwritten of(SnapshotMeta meta, Bytes sessions, Bytes shell, SnapshotEncoding.Source state) {
+        BinaryOut header = new BinaryOut(1024 + sessions.size());
+        header.putByte(VERSION);
+        EntryCodec.putSnapshotMeta(header, meta);
+        header.putBytes(sessions).putBytes(shell);
+        return new Unwritten(SnapshotEncoding.framed(header.toArray(), state));
+    }
+
+    @Override
+    public SnapshotEncoding encoding() {
+        return SnapshotEncoding.of(bytes.unsafeArray());
     }
 
     /** @throws IllegalArgumentException when the bytes are no snapshot that this version knows */
@@ -37,7 +47,7 @@ public record StoredSnapshot(Bytes bytes) {
             throw new IllegalArgumentException(
                     "a snapshot of version " + version + "; this program knows " + VERSION + ": upgrade this node");
         }
-        Content content = new Content(EntryCodec.getSnapshotMeta(in), in.getBytes(), in.getBytes(), in.getBytes());
+        Content content = new Content(EntryCodec.getSnapshotMeta(in), in.getBytes(), in.getBytes(), in.getStream());
         in.end();
         return content;
     }

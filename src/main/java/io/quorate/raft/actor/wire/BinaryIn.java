@@ -1,6 +1,8 @@
 package io.quorate.raft.actor.wire;
 
 import io.quorate.raft.core.log.Bytes;
+import java.io.ByteArrayInputStream;
+import java.io.InputStream;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 import java.util.Optional;
@@ -57,6 +59,13 @@ public final class BinaryIn {
         byte[] value = Arrays.copyOfRange(bytes, position, position + length);
         position += length;
         return value;
+    }
+
+    /** As {@link #getRaw}, without copying the bytes. */
+    public InputStream getStream() {
+        int length = getCount(1);
+        position += length;
+        return new ByteArrayInputStream(bytes, position - length, length);
     }
 
     public String getText() {

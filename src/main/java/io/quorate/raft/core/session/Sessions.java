@@ -12,8 +12,8 @@ import java.time.Duration;
 import java.util.Optional;
 
 /**
- * Results by request id; the oldest are forgotten, by number and by age in log time, but never the newer half of that
- * number for its age: a leader whose clock is hours ahead would make all be forgotten at once. Immutable: a table given away for a
+ * Results by request id; the oldest are forgotten, by number and by age in log time, but never the newest few
+ * thousand for their age: a leader whose clock is hours ahead would make all be forgotten at once. Immutable: a table given away for a
  * snapshot stays as it is. Remembering costs the same whatever the size, but for a rare reordering.
  *
  * <p>A state machine asks {@link #result} before it applies a command with a request id, and calls {@link #remember}
@@ -21,7 +21,7 @@ import java.util.Optional;
  */
 public final class Sessions {
 
-    /** Remembered at most. */
+    /** Remembered at most, until the table is {@link #extended}. */
     public static final int MAX_REQUESTS = 10_000;
 
     /** In log time. */
@@ -29,26 +29,55 @@ public final class Sessions {
 
     public static final Sessions EMPTY = limited(MAX_REQUESTS, MAX_AGE);
 
+    public static final int EXTENDED_REQUESTS = 50_000;
+
+    /** Room for {@link #EXTENDED_REQUESTS} of the longest IDs, unless their results are long refusals. */
+    public static final long EXTENDED_BYTES = 16 * 1024 * 1024;
+
+    private static final int ENTRY_OVERHEAD = 184;
     private static final byte VERSION = 1;
+    private static final byte EXTENDED_VERSION = 2;
+
+    /** @param ageless this many of the newest requests are never forgotten for their age */
+    private record Limits(byte version, int requests, int ageless, long ageMillis, long bytes) {}
+
+    private static final Limits EXTENDED =
+            new Limits(EXTENDED_VERSION, EXTENDED_REQUESTS, MAX_REQUESTS / 2, MAX_AGE.toMillis(), EXTENDED_BYTES);
 
     /** What was answered, and when in log time. */
-    record Remembered(RequestId request, Bytes result, long stampMillis) {}
+    record Remembered(RequestId request, Bytes result, long stampMillis) {
+        long bytes() {
+            return (long) ENTRY_OVERHEAD + request.text().length() + result.size();
+        }
+    }
 
-    private final int maxRequests;
-    private final long maxAgeMillis;
+    private final Limits limits;
+    private final long bytes;
     private final Trie<Bytes> results;
     private final Queue<Remembered> byAge;
 
-    private Sessions(int maxRequests, long maxAgeMillis, Trie<Bytes> results, Queue<Remembered> byAge) {
-        this.maxRequests = maxRequests;
-        this.maxAgeMillis = maxAgeMillis;
+    private Sessions(Limits limits, long bytes, Trie<Bytes> results, Queue<Remembered> byAge) {
+        this.limits = limits;
+        this.bytes = bytes;
         this.results = results;
         this.byAge = byAge;
     }
 
     /** An empty table with other limits than the usual; they must be equal on all nodes. */
     public static Sessions limited(int maxRequests, Duration maxAge) {
-        return new Sessions(maxRequests, maxAge.toMillis(), Trie.empty(), Queue.empty());
+        return new Sessions(
+                new Limits(VERSION, maxRequests, maxRequests / 2, maxAge.toMillis(), Long.MAX_VALUE),
+                0,
+                Trie.empty(),
+                Queue.empty());
+    }
+
+    /**
+     * This table with room for more requests and a limit in bytes. All nodes must switch at the same log entry. The first
+     * release refuses to decode an extended table, and with it the snapshot that contains the table.
+     */
+    public Sessions extended() {
+        return limits.version() == EXTENDED_VERSION ? this : new Sessions(EXTENDED, bytes, results, byAge);
     }
 
     /** What that request was answered; empty when it was never applied, or is forgotten. */
@@ -65,14 +94,19 @@ public final class Sessions {
         if (results.get(request.text()).isPresent()) {
             return this;
         }
-        Queue<Remembered> queue = byAge.add(new Remembered(request, result, stampMillis));
+        Remembered added = new Remembered(request, result, stampMillis);
+        long total = bytes + added.bytes();
+        Queue<Remembered> queue = byAge.add(added);
         Trie<Bytes> table = results.with(request.text(), result);
-        while (queue.size() > maxRequests
-                || (queue.size() > maxRequests / 2 && queue.first().stampMillis() < stampMillis - maxAgeMillis)) {
+        while (queue.size() > limits.requests()
+                || total > limits.bytes()
+                || (queue.size() > limits.ageless()
+                        && queue.first().stampMillis() < stampMillis - limits.ageMillis())) {
+            total -= queue.first().bytes();
             table = table.without(queue.first().request().text());
             queue = queue.withoutFirst();
         }
-        return new Sessions(maxRequests, maxAgeMillis, table, queue);
+        return new Sessions(limits, total, table, queue);
     }
 
     public int size() {
@@ -81,9 +115,9 @@ public final class Sessions {
 
     /** The whole table, oldest first; the same bytes for the same content. */
     public Bytes encode() {
-        ByteArrayOutputStream bytes = new ByteArrayOutputStream(16 + 64 * size());
-        try (DataOutputStream out = new DataOutputStream(bytes)) {
-            out.writeByte(VERSION);
+        ByteArrayOutputStream buffer = new ByteArrayOutputStream(16 + 64 * size());
+        try (DataOutputStream out = new DataOutputStream(buffer)) {
+            out.writeByte(limits.version());
             out.writeInt(size());
             for (Remembered one : byAge.toList()) {
                 out.writeUTF(one.request().text());
@@ -94,7 +128,7 @@ public final class Sessions {
         } catch (IOException e) {
             throw new UncheckedIOException("cannot happen: written to memory", e);
         }
-        return Bytes.owning(bytes.toByteArray());
+        return Bytes.owning(buffer.toByteArray());
     }
 
     /**
@@ -110,15 +144,23 @@ public final class Sessions {
     public Sessions decoded(Bytes encoded) {
         try (DataInputStream in = new DataInputStream(new ByteArrayInputStream(encoded.unsafeArray()))) {
             byte version = in.readByte();
-            if (version != VERSION) {
-                throw new IllegalArgumentException("request table of version " + version + "; known is " + VERSION);
+            if (version != VERSION && version != EXTENDED_VERSION) {
+                throw new IllegalArgumentException("request table of version " + version + "; known is "
+                        + EXTENDED_VERSION + ": upgrade this node");
             }
-            Sessions table = new Sessions(maxRequests, maxAgeMillis, Trie.empty(), Queue.empty());
+            Sessions table =
+                    new Sessions(version == EXTENDED_VERSION ? EXTENDED : limits, 0, Trie.empty(), Queue.empty());
             for (int left = in.readInt(); left > 0; left--) {
                 RequestId request = new RequestId(in.readUTF());
                 byte[] result = new byte[in.readInt()];
                 in.readFully(result);
-                table = table.remember(request, Bytes.owning(result), in.readLong());
+                // Nothing is evicted here: the restored table must equal that of a node that kept running.
+                Remembered one = new Remembered(request, Bytes.owning(result), in.readLong());
+                table = new Sessions(
+                        table.limits,
+                        table.bytes + one.bytes(),
+                        table.results.with(request.text(), one.result()),
+                        table.byAge.add(one));
             }
             return table;
         } catch (IOException | NegativeArraySizeException e) {

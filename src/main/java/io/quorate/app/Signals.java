@@ -6,28 +6,28 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The signal by which operators ask a server to read its configuration again. Left alone it would end the JVM.
+ * Handlers for POSIX signals.
  *
  * <p>Reached by reflection: the class is part of every JDK (module {@code jdk.unsupported}), but naming it is a warning
  * that cannot be switched off.
  */
-final class HangUp {
+final class Signals {
 
-    private static final Logger LOG = LoggerFactory.getLogger(HangUp.class);
+    private static final Logger LOG = LoggerFactory.getLogger(Signals.class);
 
-    private HangUp() {}
+    private Signals() {}
 
-    /** Runs this at each SIGHUP from now on, on a thread of the JVM's. Where there is no such signal, never. */
-    static void on(Runnable reaction) {
+    /** Runs this at each signal of that name, such as HUP, on a thread of the JVM's. Where there is no such signal, never. */
+    static void on(String name, Runnable reaction) {
         try {
             Class<?> signal = Class.forName("sun.misc.Signal");
             Class<?> handler = Class.forName("sun.misc.SignalHandler");
             Object proxy =
-                    Proxy.newProxyInstance(HangUp.class.getClassLoader(), new Class<?>[] {handler}, calling(reaction));
+                    Proxy.newProxyInstance(Signals.class.getClassLoader(), new Class<?>[] {handler}, calling(reaction));
             signal.getMethod("handle", signal, handler)
-                    .invoke(null, signal.getConstructor(String.class).newInstance("HUP"), proxy);
+                    .invoke(null, signal.getConstructor(String.class).newInstance(name), proxy);
         } catch (ReflectiveOperationException | RuntimeException e) {
-            LOG.warn("SIGHUP is not handled on this system and ends the node: {}", Main.sentence(e));
+            LOG.warn("SIG{} is not handled on this system and ends the node: {}", name, Main.sentence(e));
         }
     }
 
@@ -39,7 +39,7 @@ final class HangUp {
             }
             case "hashCode" -> System.identityHashCode(proxy);
             case "equals" -> arguments != null && proxy == arguments[0];
-            default -> "reaction to SIGHUP";
+            default -> "signal handler";
         };
     }
 }

@@ -1,0 +1,48 @@
+package io.quorate.log;
+
+import io.quorate.statemachine.Change;
+import io.quorate.statemachine.ClusterState;
+import io.quorate.statemachine.Outcome;
+import java.util.Optional;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.Flow.Subscription;
+import java.util.function.Consumer;
+
+/** The log as request handlers use it: every proposal is subject to the {@link StoreQuota}. */
+public record ClientLog(ReplicatedLog log) implements ReplicatedLog {
+
+    @Override
+    public CompletionStage<Outcome> propose(Change change) {
+        return log.proposeForClient(change, Optional.empty());
+    }
+
+    @Override
+    public CompletionStage<Outcome> propose(Change change, String requestId) {
+        return log.proposeForClient(change, Optional.of(requestId));
+    }
+
+    @Override
+    public boolean supports(int format) {
+        return log.supports(format);
+    }
+
+    @Override
+    public ClusterState state() {
+        return log.state();
+    }
+
+    @Override
+    public Leadership leadership() {
+        return log.leadership();
+    }
+
+    @Override
+    public Subscription onApplied(Consumer<ClusterState> listener) {
+        return log.onApplied(listener);
+    }
+
+    @Override
+    public Subscription onLeadership(Consumer<Leadership> listener) {
+        return log.onLeadership(listener);
+    }
+}

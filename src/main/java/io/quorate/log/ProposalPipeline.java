@@ -1,0 +1,77 @@
+package io.quorate.log;
+
+import io.quorate.raft.core.log.Bytes;
+import io.quorate.raft.core.log.RequestId;
+import io.quorate.statemachine.Change;
+import io.quorate.statemachine.KeyValueChange;
+import io.quorate.statemachine.Outcome;
+import java.time.InstantSource;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.function.Supplier;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** The checks around every proposal, shared by the single-node log and the Raft log. Thread-safe. */
+final class ProposalPipeline {
+
+    private static final Logger LOG = LoggerFactory.getLogger(ProposalPipeline.class);
+
+    /** Commits and applies a change, and completes with its encoded {@link Results result}. */
+    interface Committer {
+        CompletionStage<Bytes> commit(ValidatedChange change, Optional<RequestId> request);
+    }
+
+    private final ReplicatedLog log;
+    private final Committer committer;
+    private final Supplier<StoreQuota> quota;
+    private final QuotaGuard guard;
+    private final HistoryTrimmer trimmer;
+
+    ProposalPipeline(ReplicatedLog log, Committer committer, Supplier<StoreQuota> quota, InstantSource clock) {
+        this.log = log;
+        this.committer = committer;
+        this.quota = quota;
+        this.guard = new QuotaGuard(log::state);
+        this.trimmer = new HistoryTrimmer(log, clock);
+    }
+
+    /** For the node's own work, such as a failover, which the quota never holds up. */
+    CompletionStage<Outcome> propose(Change change, Optional<String> requestId) {
+        try {
+            return commit(ValidatedChange.of(change, log.state()), requestId.map(RequestId::new));
+        } catch (ChangeRejected e) {
+            // Many internal callers do not wait for the result.
+            LOG.error("Failed to propose {}", change.getClass().getSimpleName(), e);
+            return CompletableFuture.failedFuture(e);
+        }
+    }
+
+    CompletionStage<Outcome> proposeForClient(Change change, Optional<String> requestId) {
+        Optional<RequestId> request = requestId.map(RequestId::new);
+        try {
+            ValidatedChange valid = ValidatedChange.of(change, log.state());
+            QuotaGuard.Reservation reservation =
+                    guard.reserve(valid.change(), valid.encoded().size(), quota.get());
+            // A copy, because cancelling the returned stage must not skip the release.
+            return commit(valid, request)
+                    .whenComplete((outcome, failure) -> guard.release(reservation))
+                    .toCompletableFuture()
+                    .copy();
+        } catch (ChangeRejected | LogUnavailable e) {
+            return CompletableFuture.failedFuture(e);
+        }
+    }
+
+    private CompletionStage<Outcome> commit(ValidatedChange valid, Optional<RequestId> request) {
+        Bytes encoded = valid.encoded();
+        boolean mayGrowHistory = !(valid.change() instanceof KeyValueChange);
+        return committer.commit(valid, request).thenApply(result -> {
+            if (mayGrowHistory) {
+                trimmer.written(encoded.size(), quota);
+            }
+            return Results.decode(result, encoded);
+        });
+    }
+}

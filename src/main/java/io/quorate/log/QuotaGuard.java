@@ -1,0 +1,120 @@
+package io.quorate.log;
+
+import io.quorate.log.ChangeRejected.Reason;
+import io.quorate.statemachine.Change;
+import io.quorate.statemachine.ClusterState;
+import io.quorate.statemachine.FleetChange;
+import io.quorate.statemachine.Footprint;
+import io.quorate.statemachine.KeyValueChange;
+import io.quorate.statemachine.KeyValues;
+import java.time.Duration;
+import java.util.List;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Supplier;
+
+/**
+ * Checks client writes against the {@link StoreQuota} before they are proposed. Applying an entry never consults the
+ * quota, so nodes with different heaps or versions cannot diverge, and a store above its quota still opens. Pending
+ * writes on this node are counted; those on other nodes are not, and can overshoot the quota by their own limit.
+ * Thread-safe.
+ */
+final class QuotaGuard {
+
+    /** The room that an admitted write holds until it is answered. */
+    record Reservation(long size, long keyGrowth, long metadataGrowth) {}
+
+    /** How long metadata written by other nodes, or by this node's own work, can go unnoticed. */
+    private static final long REMEASURE_NANOS = Duration.ofMillis(250).toNanos();
+
+    private final Supplier<ClusterState> state;
+    private final AtomicLong pending = new AtomicLong();
+    private final AtomicLong pendingKeys = new AtomicLong();
+    private final AtomicLong pendingMetadata = new AtomicLong();
+
+    /** The last measurement plus all that was admitted since; spares most writes a walk through the metadata. */
+    private long metadataEstimate;
+
+    private long measuredAt = System.nanoTime() - REMEASURE_NANOS;
+
+    QuotaGuard(Supplier<ClusterState> state) {
+        this.state = state;
+    }
+
+    /**
+     * @throws ChangeRejected if the write would exceed the quota
+     * @throws LogUnavailable if too many writes are pending
+     */
+    synchronized Reservation reserve(Change change, int encodedBytes, StoreQuota quota) {
+        long keys = 0;
+        long metadata = 0;
+        if (change instanceof KeyValueChange write) {
+            keys = admitKeys(write, quota);
+        } else {
+            metadata = admitMetadata(change, quota);
+        }
+        long size = Math.max(encodedBytes, keys + metadata);
+        // An operator's commands still get through while key writes use up their share.
+        long limit = quota.pendingBytes() * (change instanceof KeyValueChange ? 1 : 2);
+        if (pending.get() >= limit) {
+            throw new LogUnavailable("more than " + limit + " bytes of writes are waiting on this node; retry shortly");
+        }
+        pending.addAndGet(size);
+        pendingKeys.addAndGet(keys);
+        pendingMetadata.addAndGet(metadata);
+        return new Reservation(size, keys, metadata);
+    }
+
+    /** Takes no lock, since the log's own threads call it. */
+    void release(Reservation reservation) {
+        pending.addAndGet(-reservation.size());
+        pendingKeys.addAndGet(-reservation.keyGrowth());
+        pendingMetadata.addAndGet(-reservation.metadataGrowth());
+    }
+
+    private long admitKeys(KeyValueChange write, StoreQuota quota) {
+        // Read before the state: a write that completes in between is counted twice rather than missed.
+        long reserved = pendingKeys.get();
+        KeyValues store = state.get().keyValues();
+        return admit("keys", store.bytes() + reserved, store.growth(write.puts()), quota.keyBytes());
+    }
+
+    private long admitMetadata(Change change, StoreQuota quota) {
+        long reserved = pendingMetadata.get();
+        ClusterState before = state.get();
+        if (change instanceof FleetChange.Forget forget
+                && before.fleet().known().containsAll(forget.keys())) {
+            // A deletion, although it leaves a temporary marker that is larger than the entry it removes.
+            return 0;
+        }
+        // The state may hold a text twice, as a map key and inside the value.
+        long growth = 4 * Footprint.of(change);
+        long now = System.nanoTime();
+        if (now - measuredAt >= REMEASURE_NANOS || metadataEstimate + growth > quota.metadataBytes()) {
+            long used = metadataBytes(before);
+            measuredAt = now;
+            metadataEstimate = used + reserved;
+            growth = admit(
+                    "metadata (tags, downtimes, aliases, policies, pools, attributes)",
+                    metadataEstimate,
+                    metadataBytes(change.applyTo(before).state()) - used,
+                    quota.metadataBytes());
+        }
+        metadataEstimate += growth;
+        return growth;
+    }
+
+    static long metadataBytes(ClusterState state) {
+        return Footprint.of(List.of(state.fleet(), state.notes(), state.registrations(), state.clusters()));
+    }
+
+    private static long admit(String what, long used, long growth, long limit) {
+        if (growth > 0 && used + growth > limit) {
+            throw new ChangeRejected(
+                    Reason.STORE_FULL,
+                    "the store is full: the limit for " + what + " is " + limit + " bytes, " + used
+                            + " are in use and this write needs " + growth + " more; delete entries, or raise "
+                            + StoreQuota.KEY + " and the heap on every node");
+        }
+        return Math.max(0, growth);
+    }
+}

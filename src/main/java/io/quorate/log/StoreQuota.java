@@ -1,0 +1,39 @@
+package io.quorate.log;
+
+/**
+ * The size limits of the replicated state. Keys, metadata and histories have separate limits, so that a full key-value
+ * store does not keep an operator from setting a downtime.
+ *
+ * @param keyBytes the limit of the key-value store, from which the other limits follow
+ */
+public record StoreQuota(long keyBytes) {
+
+    /** The configuration key. */
+    public static final String KEY = "StoreQuotaMegabytes";
+
+    private static final long MIB = 1024 * 1024;
+
+    /** A snapshot of all parts must stay below 2 GiB. */
+    private static final long LARGEST = 512 * MIB;
+
+    /** @param megabytes the value of {@link #KEY}; 0 for an eighth of this JVM's heap */
+    public static StoreQuota configured(int megabytes) {
+        long bytes = megabytes == 0 ? Runtime.getRuntime().maxMemory() / 8 : megabytes * MIB;
+        return new StoreQuota(Math.min(LARGEST, bytes));
+    }
+
+    /** For known servers, tags, downtimes, aliases, policies, pools, host attributes and access tokens together. */
+    long metadataBytes() {
+        return keyBytes / 2;
+    }
+
+    /** For each history. */
+    long historyBytes() {
+        return Math.max(8 * MIB, keyBytes / 4);
+    }
+
+    /** For the unanswered client writes of one node. */
+    long pendingBytes() {
+        return Math.max(4 * MIB, Math.min(16 * MIB, keyBytes / 8));
+    }
+}

@@ -1,0 +1,86 @@
+package io.quorate.log;
+
+import io.quorate.log.ChangeRejected.Reason;
+import io.quorate.raft.actor.RaftNode;
+import io.quorate.raft.core.log.Bytes;
+import io.quorate.statemachine.Change;
+import io.quorate.statemachine.ClusterState;
+import io.quorate.statemachine.KeyValueChange;
+import io.quorate.statemachine.RecoveryChange;
+import io.quorate.statemachine.StateCodec;
+
+/**
+ * A change that was encoded, decoded and applied on trial, so that committing it cannot stop the nodes.
+ *
+ * @param change as decoded, which is what a replay of the log applies
+ */
+record ValidatedChange(Change change, Bytes encoded) {
+
+    /** An acknowledgement is copied into every recovery that it covers. */
+    static final int LONGEST_ACKNOWLEDGEMENT = 4_096;
+
+    /** @throws ChangeRejected if the change must not be proposed */
+    static ValidatedChange of(Change change, ClusterState state) {
+        checkRepeatedText(change);
+        try {
+            byte[] encoded = StateCodec.encode(change);
+            checkSize(encoded.length);
+            Change decoded = StateCodec.decodeChange(encoded);
+            // Key writes hold nothing but strings, which a snapshot stores as values.
+            if (!(decoded instanceof KeyValueChange)) {
+                decoded.applyTo(state);
+                checkNames(decoded, encoded);
+            }
+            return new ValidatedChange(decoded, Bytes.owning(encoded));
+        } catch (ChangeRejected e) {
+            throw e;
+        } catch (RuntimeException e) {
+            ChangeRejected rejected = new ChangeRejected(
+                    Reason.INVALID,
+                    "the change (" + change.getClass().getSimpleName() + ") cannot be stored and applied: "
+                            + e.getMessage() + "; check the values in the request");
+            rejected.initCause(e);
+            throw rejected;
+        }
+    }
+
+    /** One string that is referenced many times is small on the heap, but could exhaust the heap when encoded. */
+    private static void checkRepeatedText(Change change) {
+        if (change instanceof KeyValueChange.WriteKeyValues write) {
+            checkSize(write.conditions().stream()
+                    .mapToLong(condition -> condition.value().orElse("").length())
+                    .sum());
+        }
+        if (change instanceof RecoveryChange.Acknowledge ack
+                && ack.owner().length() + ack.comment().length() > LONGEST_ACKNOWLEDGEMENT) {
+            throw new ChangeRejected(
+                    Reason.INVALID,
+                    "the owner and comment of an acknowledgement are limited to " + LONGEST_ACKNOWLEDGEMENT
+                            + " characters; shorten the comment");
+        }
+    }
+
+    private static void checkSize(long bytes) {
+        if (bytes > RaftNode.MAX_COMMAND_BYTES) {
+            throw new ChangeRejected(
+                    Reason.TOO_LARGE,
+                    "the change takes at least " + bytes + " bytes and the limit is " + RaftNode.MAX_COMMAND_BYTES
+                            + "; split it into several requests");
+        }
+    }
+
+    /** A value in a change, such as the name of a tag, may become a map key in the snapshot. */
+    private static void checkNames(Change change, byte[] encoded) {
+        if (encoded.length <= StateCodec.LONGEST_NAME_BYTES) {
+            return;
+        }
+        byte[] snapshot = StateCodec.encode(change.applyTo(ClusterState.EMPTY).state());
+        int longest = Math.max(StateCodec.longestName(encoded), StateCodec.longestName(snapshot));
+        if (longest > StateCodec.LONGEST_NAME_BYTES) {
+            throw new ChangeRejected(
+                    Reason.INVALID,
+                    "a name has " + longest + " bytes and the limit is " + StateCodec.LONGEST_NAME_BYTES
+                            + "; use a shorter name");
+        }
+    }
+}

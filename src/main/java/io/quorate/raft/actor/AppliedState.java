@@ -1,0 +1,79 @@
+package io.quorate.raft.actor;
+
+import io.quorate.journal.StreamedSnapshot;
+import io.quorate.raft.actor.storage.StoredSnapshot;
+import io.quorate.raft.core.log.Bytes;
+import io.quorate.raft.core.log.Entry;
+import io.quorate.raft.core.log.RequestId;
+import io.quorate.raft.core.log.SnapshotMeta;
+import io.quorate.raft.core.session.Sessions;
+import java.util.Optional;
+import java.util.function.Supplier;
+
+/** What the commands of the log add up to: the state machine's state, the shell's, and the request IDs. For one thread. */
+public final class AppliedState<S> {
+
+    private final StateMachine<S> machine;
+
+    private S state;
+    private ShellState shell = ShellState.EMPTY;
+    private Sessions sessions = Sessions.EMPTY;
+
+    public AppliedState(StateMachine<S> machine) {
+        this.machine = machine;
+        this.state = machine.empty();
+    }
+
+    S state() {
+        return state;
+    }
+
+    ShellState shell() {
+        return shell;
+    }
+
+    Optional<Bytes> result(RequestId request) {
+        return sessions.result(request);
+    }
+
+    /** Applies a command, unless its request ID is known, and returns its result. */
+    public Bytes apply(Entry.Command command, long index, long stampMillis) {
+        Optional<Bytes> known = command.request().flatMap(sessions::result);
+        if (known.isPresent()) {
+            return known.get();
+        }
+        Bytes result = Bytes.EMPTY;
+        ShellCommand decoded = ShellCommand.decode(command.data());
+        if (decoded instanceof ShellCommand.ForMachine own) {
+            StateMachine.Applied<S> applied = machine.apply(state, own.data(), index, stampMillis);
+            state = applied.state();
+            result = applied.result();
+        } else {
+            shell = shell.with(decoded);
+        }
+        if (machine.usesExtendedSessions(state)) {
+            sessions = sessions.extended();
+        }
+        if (command.request().isPresent()) {
+            sessions = sessions.remember(command.request().get(), result, stampMillis);
+        }
+        return result;
+    }
+
+    /** @throws IllegalArgumentException if the snapshot cannot be decoded */
+    public void restore(StoredSnapshot snapshot) {
+        StoredSnapshot.Content content = snapshot.content();
+        state = machine.restore(content.state());
+        sessions = Sessions.decode(content.sessions());
+        shell = ShellState.decode(content.shell());
+    }
+
+    /** Captures the present state; the supplier encodes it later, on any thread. */
+    Supplier<StreamedSnapshot> capture(Optional<SnapshotMeta> meta) {
+        S taken = state;
+        Sessions takenSessions = sessions;
+        ShellState takenShell = shell;
+        return () -> StoredSnapshot.of(
+                meta.orElseThrow(), takenSessions.encode(), takenShell.encode(), out -> machine.snapshot(taken, out));
+    }
+}

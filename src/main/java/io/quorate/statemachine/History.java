@@ -1,0 +1,78 @@
+package io.quorate.statemachine;
+
+import io.quorate.model.AuditRecord;
+import io.quorate.model.DetectionRecord;
+import io.quorate.model.RecoveryRecord;
+import io.quorate.model.RecoveryStep;
+import io.quorate.model.TopologySnapshot;
+import java.time.Instant;
+import java.util.Collection;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Optional;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.function.Function;
+import java.util.stream.Stream;
+
+/** The parts of the state that record past events, and lose their oldest records when they grow too large. */
+public enum History {
+    AUDITS,
+    RECOVERIES,
+    TOPOLOGIES,
+    OPERATIONS;
+
+    private record Item(Instant at, long bytes) {}
+
+    /** The time before which records must go for the rest to fit; empty if all fit. The newest record always stays. */
+    public Optional<Instant> cutoff(ClusterState state, long maxBytes) {
+        List<Item> newestFirst =
+                items(state).sorted(Comparator.comparing(Item::at).reversed()).toList();
+        long bytes = 0;
+        for (int i = 0; i < newestFirst.size(); i++) {
+            bytes += newestFirst.get(i).bytes();
+            if (bytes > maxBytes && i > 0) {
+                return Optional.of(newestFirst.get(i - 1).at());
+            }
+        }
+        return Optional.empty();
+    }
+
+    private Stream<Item> items(ClusterState state) {
+        return switch (this) {
+            case AUDITS -> items(state.audits().records(), AuditRecord::at);
+            case RECOVERIES ->
+                Stream.of(
+                                items(state.recoveries().detections(), DetectionRecord::startedAt),
+                                items(state.recoveries().recoveries(), RecoveryRecord::startedAt),
+                                items(state.recoveries().steps(), RecoveryStep::at))
+                        .flatMap(Function.identity());
+            case TOPOLOGIES -> items(state.topologies().snapshots(), TopologySnapshot::at);
+            case OPERATIONS -> items(state.operations().entries().values(), OperationBook.Entry::touchedAt);
+        };
+    }
+
+    private static <T> Stream<Item> items(Collection<T> records, Function<T, Instant> time) {
+        return records.stream().map(one -> new Item(time.apply(one), Footprint.of(one)));
+    }
+
+    /** Running operations stay, as do the recoveries that the retention period would keep. */
+    ClusterState trimmed(ClusterState state, Instant before, Instant now) {
+        return switch (this) {
+            case AUDITS -> state.with(state.audits().withoutOlderThan(before));
+            case RECOVERIES -> state.with(state.recoveries().withoutOlderThan(before, now));
+            case TOPOLOGIES ->
+                state.with(new TopologyHistory(state.topologies().snapshots().stream()
+                        .filter(snapshot -> !snapshot.at().isBefore(before))
+                        .toList()));
+            case OPERATIONS -> {
+                SortedMap<String, OperationBook.Entry> kept =
+                        new TreeMap<>(state.operations().entries());
+                kept.values()
+                        .removeIf(entry ->
+                                entry.ending().isPresent() && entry.touchedAt().isBefore(before));
+                yield state.with(new OperationBook(kept));
+            }
+        };
+    }
+}

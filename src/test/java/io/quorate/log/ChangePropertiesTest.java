@@ -1,0 +1,94 @@
+package io.quorate.log;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import com.fasterxml.jackson.dataformat.cbor.databind.CBORMapper;
+import io.quorate.model.InstanceKey;
+import io.quorate.statemachine.Change;
+import io.quorate.statemachine.ClusterChange;
+import io.quorate.statemachine.ClusterState;
+import io.quorate.statemachine.NoteChange;
+import io.quorate.statemachine.RandomChanges;
+import io.quorate.statemachine.StateCodec;
+import java.io.ByteArrayInputStream;
+import java.io.ByteArrayOutputStream;
+import java.io.IOException;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** Whatever passes validation can be applied on every node, and reloaded from a snapshot. */
+class ChangePropertiesTest {
+
+    private final ClusterMachine machine = new ClusterMachine();
+
+    @ParameterizedTest
+    @ValueSource(longs = {1, 2, 3, 4})
+    void aNodeThatRestartsFromSnapshotsAgreesWithOneThatKeepsRunning(long seed) throws IOException {
+        RandomChanges changes = new RandomChanges(seed);
+        Set<Class<?>> accepted = new HashSet<>();
+        ClusterState running = ClusterState.EMPTY;
+        ClusterState restarted = ClusterState.EMPTY;
+        for (int round = 0; round < 25; round++) {
+            for (Change change : changes.round()) {
+                Optional<ValidatedChange> valid = validated(change, running);
+                if (valid.isPresent()) {
+                    accepted.add(change.getClass());
+                    running = valid.get().change().applyTo(running).state();
+                    restarted = machine.apply(restarted, valid.get().encoded(), 1, 0)
+                            .state();
+                }
+            }
+            ByteArrayOutputStream snapshot = new ByteArrayOutputStream();
+            machine.snapshot(restarted, snapshot);
+            restarted = machine.restore(new ByteArrayInputStream(snapshot.toByteArray()));
+
+            assertThat(restarted.equals(running))
+                    .as("equal states in round %d", round)
+                    .isTrue();
+            assertThat(restarted.keyValues().bytes())
+                    .isEqualTo(running.keyValues().bytes());
+            assertThat(StateCodec.longestName(snapshot.toByteArray()))
+                    .isLessThanOrEqualTo(StateCodec.LONGEST_NAME_BYTES);
+        }
+        assertThat(accepted).containsAll(StateCodec.NAMES.values());
+    }
+
+    private static Optional<ValidatedChange> validated(Change change, ClusterState state) {
+        try {
+            return Optional.of(ValidatedChange.of(change, state));
+        } catch (ChangeRejected rejected) {
+            return Optional.empty();
+        }
+    }
+
+    @Test
+    void anOverlongNameIsRejectedButReadableIfAlreadyCommitted() {
+        String name = "漢".repeat(20_000);
+        for (Change change : List.of(
+                new ClusterChange.SetPolicy("c", false, new TreeMap<>(Map.of(name, ""))),
+                new NoteChange.PutTag(new InstanceKey("db1", 3306), name, ""))) {
+            assertThat(validated(change, ClusterState.EMPTY)).isEmpty();
+            ClusterState state = StateCodec.decodeChange(StateCodec.encode(change))
+                    .applyTo(ClusterState.EMPTY)
+                    .state();
+            assertThat(StateCodec.decodeState(StateCodec.encode(state))).isEqualTo(state);
+        }
+    }
+
+    @Test
+    void anUnknownFieldIsAnError() throws IOException {
+        byte[] newer = new CBORMapper().writeValueAsBytes(Map.of("op", "retire-cluster", "name", "a", "unless", "b"));
+
+        assertThatThrownBy(() -> StateCodec.decodeChange(newer))
+                .isInstanceOf(IllegalArgumentException.class)
+                .hasMessageContaining("unless");
+    }
+}

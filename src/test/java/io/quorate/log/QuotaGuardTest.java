@@ -1,0 +1,99 @@
+package io.quorate.log;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.quorate.model.InstanceKey;
+import io.quorate.statemachine.Change;
+import io.quorate.statemachine.ClusterState;
+import io.quorate.statemachine.FleetChange;
+import io.quorate.statemachine.KeyValueChange;
+import io.quorate.statemachine.NoteChange;
+import io.quorate.statemachine.RecoveryChange;
+import io.quorate.statemachine.RegistrationChange;
+import io.quorate.statemachine.StateCodec;
+import java.time.Instant;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import org.junit.jupiter.api.Test;
+
+class QuotaGuardTest {
+
+    private static final InstanceKey DB1 = new InstanceKey("db1", 3306);
+
+    private ClusterState state = ClusterState.EMPTY;
+    private StoreQuota quota = new StoreQuota(10_000);
+    private final QuotaGuard guard = new QuotaGuard(() -> state);
+
+    private static Change put(String key, int length) {
+        return new KeyValueChange.PutKeyValues(new TreeMap<>(Map.of(key, "x".repeat(length))));
+    }
+
+    private QuotaGuard.Reservation reserve(Change change) {
+        return guard.reserve(change, StateCodec.encode(change).length, quota);
+    }
+
+    private void write(Change change) {
+        QuotaGuard.Reservation reservation = reserve(change);
+        state = change.applyTo(state).state();
+        guard.release(reservation);
+    }
+
+    private void assertFull(Change change) {
+        assertThatThrownBy(() -> reserve(change))
+                .isInstanceOfSatisfying(
+                        ChangeRejected.class, e -> assertThat(e.reason()).isEqualTo(ChangeRejected.Reason.STORE_FULL));
+    }
+
+    @Test
+    void aStoreAboveItsQuotaTakesOnlyKeyWritesThatDoNotGrowIt() {
+        state = put("a", 50_000).applyTo(state).state();
+
+        assertFull(put("b", 0));
+        assertFull(put("a", 50_001));
+        write(put("a", 50_000));
+        write(new NoteChange.PutTag(DB1, "role", "backup"));
+        write(new KeyValueChange.WriteKeyValues(List.of(), new TreeMap<>(), new TreeSet<>(Set.of("a"))));
+        write(put("b", 9_839));
+
+        assertThat(state.keyValues().bytes()).isEqualTo(10_000);
+    }
+
+    @Test
+    void pendingWritesHoldTheirRoomUntilTheyAreAnswered() {
+        QuotaGuard.Reservation first = reserve(put("a", 6_000));
+        assertFull(put("b", 6_000));
+
+        guard.release(first);
+        write(put("b", 6_000));
+    }
+
+    @Test
+    void pendingOverwritesAreBoundedAndLeaveRoomForOperators() {
+        state = put("a", 500_000).applyTo(state).state();
+        for (int i = 0; i < 9; i++) {
+            reserve(put("a", 500_000));
+        }
+
+        assertThatThrownBy(() -> reserve(put("a", 500_000))).isInstanceOf(LogUnavailable.class);
+        write(new RecoveryChange.SetRecoveriesDisabled(true));
+    }
+
+    @Test
+    void fullMetadataCanStillBeDeleted() {
+        write(new FleetChange.Discover(new TreeSet<>(Set.of(DB1))));
+        write(new NoteChange.PutTag(DB1, "a", "x".repeat(3_000)));
+        assertFull(new NoteChange.PutTag(DB1, "b", "x".repeat(3_000)));
+        assertFull(new RegistrationChange.PutHostAttribute("db1", "b", "x".repeat(3_000), Instant.EPOCH));
+
+        quota = new StoreQuota(2);
+        write(new FleetChange.Forget(List.of(DB1), Instant.EPOCH));
+        write(new NoteChange.DeleteTag(DB1, "a"));
+        write(new RecoveryChange.SetRecoveriesDisabled(false));
+
+        assertThat(state.notes().tags()).isEmpty();
+    }
+}

@@ -1,0 +1,117 @@
+package io.quorate.statemachine;
+
+import java.lang.reflect.Constructor;
+import java.lang.reflect.InvocationTargetException;
+import java.lang.reflect.ParameterizedType;
+import java.lang.reflect.RecordComponent;
+import java.lang.reflect.Type;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Random;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.stream.Stream;
+
+/** Builds changes of any kind from their record components, so that a new kind is covered without being listed. */
+public final class RandomChanges {
+
+    private static final List<String> AWKWARD = List.of(
+            "",
+            " ",
+            "\0",
+            "a\0",
+            "a b",
+            "op",
+            "db1:3306",
+            "::1",
+            "\n\u001b",
+            "é€😀",
+            "\ud800",
+            "x\udc00",
+            "x".repeat(599) + "😀",
+            "x".repeat(3_995) + "😀",
+            "漢".repeat(20_000),
+            "n".repeat(50_001));
+
+    private final Random random;
+
+    public RandomChanges(long seed) {
+        this.random = new Random(seed);
+    }
+
+    /** One change of each kind, in random order. */
+    public List<Change> round() {
+        List<Change> changes = new ArrayList<>();
+        StateCodec.NAMES.values().forEach(kind -> changes.add((Change) value(kind)));
+        Collections.shuffle(changes, random);
+        return changes;
+    }
+
+    private Object value(Type type) {
+        if (type instanceof ParameterizedType generic) {
+            return container((Class<?>) generic.getRawType(), generic.getActualTypeArguments());
+        }
+        Class<?> plain = (Class<?>) type;
+        if (plain.isEnum()) {
+            return pick(List.of(plain.getEnumConstants()));
+        }
+        if (plain.isRecord()) {
+            return composite(plain);
+        }
+        // Mostly a few ordinary values, so that changes refer to what earlier changes created.
+        boolean isAwkward = random.nextInt(8) == 0;
+        return switch (plain.getSimpleName()) {
+            case "String" -> pick(isAwkward ? AWKWARD : List.of("a", "b"));
+            case "boolean", "Boolean" -> random.nextBoolean();
+            case "int", "Integer" -> pick(isAwkward ? List.of(-1, 0, Integer.MAX_VALUE) : List.of(1, 2));
+            case "long", "Long" -> pick(isAwkward ? List.of(Long.MIN_VALUE, 0L, Long.MAX_VALUE) : List.of(1L, 2L));
+            case "Instant" ->
+                isAwkward
+                        ? pick(List.of(Instant.MIN, Instant.EPOCH, Instant.MAX))
+                        : Instant.ofEpochSecond(1_800_000_000L + random.nextInt(9_000), random.nextInt(1_000_000_000));
+            case "Duration" -> Duration.ofSeconds(isAwkward ? random.nextLong() : random.nextInt(3_600));
+            default -> throw new AssertionError("add a generator for " + type);
+        };
+    }
+
+    private Object container(Class<?> kind, Type[] elements) {
+        List<Object> items = Stream.generate(() -> value(elements[0]))
+                .limit(random.nextInt(3))
+                .toList();
+        if (kind == Optional.class) {
+            return items.stream().findFirst();
+        }
+        if (Map.class.isAssignableFrom(kind)) {
+            Map<Object, Object> map = new TreeMap<>();
+            items.forEach(key -> map.put(key, value(elements[1])));
+            return map;
+        }
+        return kind == List.class ? items : new TreeSet<>(items);
+    }
+
+    /** Draws again while the constructor refuses the values. */
+    private Object composite(Class<?> type) {
+        List<RecordComponent> parts = List.of(type.getRecordComponents());
+        for (int attempt = 1; ; attempt++) {
+            try {
+                Constructor<?> constructor = type.getDeclaredConstructor(
+                        parts.stream().map(RecordComponent::getType).toArray(Class<?>[]::new));
+                return constructor.newInstance(
+                        parts.stream().map(part -> value(part.getGenericType())).toArray());
+            } catch (ReflectiveOperationException e) {
+                if (!(e instanceof InvocationTargetException) || attempt == 100) {
+                    throw new IllegalStateException("cannot build a " + type, e);
+                }
+            }
+        }
+    }
+
+    private <T> T pick(List<T> choices) {
+        return choices.get(random.nextInt(choices.size()));
+    }
+}
