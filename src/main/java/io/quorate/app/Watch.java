@@ -45,6 +45,7 @@ import io.quorate.readmodel.ProbeSamples;
 import io.quorate.recovery.plan.outlook.Outlooks;
 import io.quorate.recovery.run.ForsakenRecoveries;
 import io.quorate.recovery.run.OnRequest;
+import io.quorate.recovery.run.PendingReplicas;
 import io.quorate.recovery.run.Surroundings;
 import io.quorate.recovery.run.WorkInProgress;
 import io.quorate.supervision.Environment;
@@ -136,6 +137,11 @@ final class Watch {
                 context.getSystem(),
                 "It was not seen to recoveries that nobody works on",
                 new ForsakenRecoveries(log, work, clock)::look);
+        Rounds.each(
+                PendingReplicas.EVERY,
+                context.getSystem(),
+                "Retry of pending replicas failed",
+                new PendingReplicas(surroundings)::retry);
         TopologyRecording.start(configuration, context.getSystem(), log, readModel, clock);
         Audit audit = AuditBook.of(configuration, log, readModel, clock, executor("quorate.hook-io"));
         Reload asked = new Reload(live, audit, executor("quorate.operation-io"));

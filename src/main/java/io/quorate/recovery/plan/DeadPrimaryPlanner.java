@@ -128,7 +128,7 @@ public final class DeadPrimaryPlanner {
         return new RecoveryPlan(
                 successor.key(),
                 new CatchUpSteps(policy).plan(successor, catchUp),
-                steps.promotion(successor, catchUp),
+                steps.promotion(successor, catchUp, followers.movable()),
                 steps.opening(successor.key()),
                 steps.following(successor.instance(), followers.movable()),
                 policy.promotion().isApplied() ? steps.fencing() : Plan.NOTHING,

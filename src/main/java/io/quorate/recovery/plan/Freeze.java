@@ -2,6 +2,8 @@ package io.quorate.recovery.plan;
 
 import io.quorate.model.InstanceKey;
 import io.quorate.operations.plan.Plan;
+import io.quorate.operations.plan.Stage;
+import io.quorate.operations.plan.Step;
 import io.quorate.operations.plan.Strand;
 import java.util.List;
 import java.util.Set;
@@ -30,6 +32,30 @@ public record Freeze(Plan plan, Plan patient, Plan thaw) implements Preparation 
     /** The same for fewer servers, to measure again what has changed meanwhile. */
     public Plan planWithout(Set<InstanceKey> left) {
         return plan.only(key -> !left.contains(key));
+    }
+
+    /** The same without waiting for these replicas to apply their relay logs. */
+    public Freeze withoutDraining(Set<InstanceKey> blocked) {
+        List<Stage> stages = plan.stages().stream()
+                .map(stage -> new Stage(
+                        stage.purpose(),
+                        stage.strands().stream()
+                                .map(strand -> blocked.contains(strand.key()) ? withoutDraining(strand) : strand)
+                                .toList()))
+                .toList();
+        return new Freeze(new Plan(stages), patient, thaw);
+    }
+
+    private static Strand withoutDraining(Strand strand) {
+        List<Step> steps = strand.steps().stream()
+                .filter(step -> !(step instanceof Step.AwaitRelayLogsApplied))
+                .toList();
+        return new Strand(strand.key(), strand.ifItFails(), steps, strand.otherwise());
+    }
+
+    /** Whether waiting longer for I/O threads is still an option. */
+    public boolean isBrief() {
+        return !plan.equals(patient);
     }
 
     /** The same, at leisure. */

@@ -1,6 +1,5 @@
 package io.quorate.recovery.plan;
 
-import io.quorate.model.ThreadState;
 import io.quorate.operations.plan.Plan;
 import io.quorate.operations.plan.Stage;
 import io.quorate.operations.plan.Step;
@@ -32,7 +31,7 @@ final class FreezeSteps {
         List<Strand> patient = new ArrayList<>();
         List<Strand> thawing = new ArrayList<>();
         for (Contender contender : contenders.all()) {
-            freezing.add(freezing(contender, contender.channel().ioThread() == ThreadState.CONNECTING));
+            freezing.add(freezing(contender, true));
             patient.add(freezing(contender, false));
             if (!contender.wasStopped()) {
                 thawing.add(Strand.of(
@@ -55,8 +54,7 @@ final class FreezeSteps {
     }
 
     /**
-     * @param isBrief whether a receiver that does not stop soon is let be: one that only tries to connect receives nothing, and
-     *     its replica can be read as it is
+     * @param isBrief whether an I/O thread that does not stop soon is left to stop by itself
      */
     private Strand freezing(Contender contender, boolean isBrief) {
         String channel = contender.channel().name();
@@ -72,20 +70,13 @@ final class FreezeSteps {
                 && contender.channel().retrievedGtids().isPresent();
         boolean canApply = contender.channel().sqlThread().isRunning() && !contender.isDelayed();
         Step read = new Step.ReadPositions(contender.key());
-        List<Step> otherwise = new ArrayList<>();
-        if (isBrief) {
-            otherwise.add(read);
-        }
         if (canApply && (waitsForAll || !tellsWhatItReceived)) {
             Duration limit = waitsForAll || isSoonDone(contender) ? patience : A_LOOK;
             steps.add(new Step.AwaitRelayLogsApplied(contender.key(), channel, limit));
-            // Who has not applied all by then is read all the same.
-            if (!isBrief) {
-                otherwise.add(read);
-            }
         }
         steps.add(read);
-        return new Strand(contender.key(), Strand.IfItFails.LOSE_IT, steps, otherwise);
+        // A replica that cannot stop or finish applying is still read: it may hold transactions that no other has.
+        return new Strand(contender.key(), Strand.IfItFails.LOSE_IT, steps, List.of(read));
     }
 
     /** Without GTIDs it is only known to be applied that a last transaction was cut off; who lags tells that later. */

@@ -1,5 +1,6 @@
 package io.quorate.recovery.plan;
 
+import io.quorate.model.Blockage;
 import io.quorate.model.InstanceKey;
 import java.util.Map;
 import java.util.Set;
@@ -11,7 +12,8 @@ import java.util.TreeMap;
  * @param readings of those that could be read
  * @param failures of the others, why not
  * @param ruledOut those that were tried and could not be promoted, with the reason; they may still follow
- * @param connecting those that were read while they wait for an answer of the failed primary, and cannot be stopped yet
+ * @param connecting those that were read although their I/O thread could not be stopped, usually because it is connecting
+ *     to the failed primary
  */
 public record Measurement(
         Map<InstanceKey, Reading> readings,
@@ -37,6 +39,15 @@ public record Measurement(
         Map<InstanceKey, String> gone = new TreeMap<>(failures);
         gone.putAll(fresh.failures);
         return new Measurement(current, gone, ruledOut, fresh.connecting);
+    }
+
+    /** With what blocks each replica; one whose I/O thread did not stop is blocked by that. */
+    public Measurement blockedBy(Map<InstanceKey, Blockage> blockages) {
+        Map<InstanceKey, Reading> marked = new TreeMap<>(readings);
+        connecting.forEach(
+                key -> marked.computeIfPresent(key, (k, reading) -> reading.blockedBy(Blockage.STOP_PENDING)));
+        blockages.forEach((key, cause) -> marked.computeIfPresent(key, (k, reading) -> reading.blockedBy(cause)));
+        return new Measurement(marked, failures, ruledOut, connecting);
     }
 
     /** This one is alive, but is not to be tried again. */

@@ -34,8 +34,10 @@ final class PromotionSteps {
         this.failed = failure.failed();
     }
 
-    Plan promotion(Contender successor, CatchUp catchUp) {
-        List<Step> steps = failure.isPartner(successor.key()) ? takingOver(successor, catchUp) : promoting(successor);
+    Plan promotion(Contender successor, CatchUp catchUp, List<Follower> followers) {
+        List<Step> steps = failure.isPartner(successor.key())
+                ? takingOver(successor, catchUp, followers)
+                : promoting(successor, followers);
         return Plan.of(vital("Promote " + successor.key(), successor.key(), steps));
     }
 
@@ -43,7 +45,7 @@ final class PromotionSteps {
      * The other co-primary goes on as it was, its source included: when the dead one comes back the ring is closed again,
      * and what only that one had arrives.
      */
-    private List<Step> takingOver(Contender partner, CatchUp catchUp) {
+    private List<Step> takingOver(Contender partner, CatchUp catchUp, List<Follower> followers) {
         InstanceKey key = partner.key();
         String channel = partner.channel().name();
         List<Step> steps = new ArrayList<>();
@@ -54,7 +56,7 @@ final class PromotionSteps {
             steps.add(new Step.StopReplication(key, channel, Step.Threads.BOTH));
             steps.add(back(partner, catchUp));
         }
-        waitingForAcknowledgements(partner).ifPresent(steps::add);
+        waitingForAcknowledgements(partner, followers).ifPresent(steps::add);
         if (!partner.wasStopped()) {
             steps.add(new Step.StartReplication(key, channel, Step.Threads.BOTH));
         }
@@ -72,8 +74,8 @@ final class PromotionSteps {
                         partner.key(), channel, failed, partner.positioning().orElseThrow()));
     }
 
-    private Optional<Step> waitingForAcknowledgements(Contender successor) {
-        boolean isWanted = successor.instance().semiSync().priority() > 0 || inheritsWaiting(successor);
+    private Optional<Step> waitingForAcknowledgements(Contender successor, List<Follower> followers) {
+        boolean isWanted = successor.instance().semiSync().priority() > 0 || inheritsWaiting(successor, followers);
         return isWanted
                         && policy.promotion().isApplied()
                         && successor.instance().semiSync().isAvailable()
@@ -83,14 +85,14 @@ final class PromotionSteps {
 
     /**
      * It waits for acknowledgements as its predecessor did, which may have switched that off when it was itself replaced;
-     * but not where too few of the others give any, for its first write would hang.
+     * but not where too few of the replicas that follow give any, for its first write would hang.
      */
-    private boolean inheritsWaiting(Contender successor) {
+    private boolean inheritsWaiting(Contender successor, List<Follower> followers) {
         SemiSync own = successor.instance().semiSync();
-        long giving = failure.topology().replicasOf(failed).stream()
-                .filter(replica -> !replica.key().equals(successor.key()))
-                .filter(Member::isLastCheckValid)
-                .flatMap(replica -> replica.instance().stream())
+        long giving = followers.stream()
+                .map(Follower::replica)
+                .filter(replica -> !replica.wasStopped())
+                .map(Contender::instance)
                 .filter(replica -> replica.semiSync().replicaEnabled())
                 .count();
         return isWaitingForAcknowledgements(failed)
@@ -109,7 +111,7 @@ final class PromotionSteps {
         return Stage.of(purpose, new Strand(successor, IfItFails.ABORT, steps));
     }
 
-    private List<Step> promoting(Contender successor) {
+    private List<Step> promoting(Contender successor, List<Follower> followers) {
         InstanceKey key = successor.key();
         String channel = successor.channel().name();
         List<Step> steps = new ArrayList<>();
@@ -119,7 +121,7 @@ final class PromotionSteps {
         }
         if (policy.promotion().isApplied()) {
             steps.add(new Step.ResetReplication(key, channel));
-            waitingForAcknowledgements(successor).ifPresent(steps::add);
+            waitingForAcknowledgements(successor, followers).ifPresent(steps::add);
         } else if (policy.promotion().isDetachedOtherwise()) {
             steps.add(new Step.DetachSource(key, channel, failed));
         }

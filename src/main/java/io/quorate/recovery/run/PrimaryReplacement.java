@@ -2,6 +2,7 @@ package io.quorate.recovery.run;
 
 import io.quorate.hooks.HookContext;
 import io.quorate.hooks.HookPoint;
+import io.quorate.model.Blockage;
 import io.quorate.model.Instance;
 import io.quorate.model.InstanceKey;
 import io.quorate.model.RecoveryKind;
@@ -45,6 +46,7 @@ final class PrimaryReplacement implements Repair {
     private final Workplace place;
     private PrimaryFailure failure;
     private boolean isFenced;
+    private CompletionStage<Map<InstanceKey, Blockage>> blockages = CompletableFuture.completedFuture(Map.of());
 
     /** Whether more was done to a server than to cut replicas off. */
     private boolean isUnderWay;
@@ -130,10 +132,13 @@ final class PrimaryReplacement implements Repair {
 
     private CompletionStage<Repaired> finish(Instance successor) {
         place.record(successor.key() + " has given up its source already; what is left is done");
+        undertakings.resume(place.assignment().inherited().orElseThrow());
         CompletionStage<List<Instance>> moved = look(cutOff());
         return place.run(planner.look(failure))
-                .thenCombine(moved, (report, below) -> {
-                    Measurement seen = Progress.measurement(report);
+                .thenApply(Progress::measurement)
+                .thenCompose(
+                        seen -> Blockages.of(seen.readings().values(), place).thenApply(seen::blockedBy))
+                .thenCombine(moved, (seen, below) -> {
                     RecoveryPlan plan = completion.plan(failure, successor, seen, below);
                     return new Attempt(plan, seen, Freeze.NONE);
                 })
@@ -156,6 +161,7 @@ final class PrimaryReplacement implements Repair {
         return place.run(planner.look(failure)).thenCompose(report -> {
             Measurement seen = Progress.measurement(report);
             failure = failure.seenAnew(seen.readings());
+            blockages = Blockages.of(seen.readings().values(), place);
             return reconnected()
                     .map(replica -> CompletableFuture.completedStage(
                             Optional.of(replica + " is connected to " + failure.failed() + " again")))
@@ -233,16 +239,19 @@ final class PrimaryReplacement implements Repair {
     }
 
     private CompletionStage<Repaired> measure(Freeze freeze, Measurement before) {
-        return place.run(freeze.planWithout(before.failures().keySet())).thenCompose(report -> {
-            progress.took(report);
-            return report.fenced().isPresent()
-                    ? fenced(report.fenced().get())
-                    : decide(before.renewed(Progress.measurement(report)), freeze);
-        });
+        return blockages.thenCompose(blocked -> place.run(freeze.withoutDraining(blocked.keySet())
+                        .planWithout(before.failures().keySet()))
+                .thenCompose(report -> {
+                    progress.took(report);
+                    return report.fenced().isPresent()
+                            ? fenced(report.fenced().get())
+                            : decide(
+                                    before.renewed(Progress.measurement(report)).blockedBy(blocked), freeze);
+                }));
     }
 
     private CompletionStage<Repaired> decide(Measurement measurement, Freeze freeze) {
-        boolean mayWait = !measurement.connecting().isEmpty();
+        boolean mayWait = !measurement.connecting().isEmpty() && freeze.isBrief();
         return planner.decide(failure, measurement)
                 .fold(
                         plan -> mayWait && plan.leavesBehind()

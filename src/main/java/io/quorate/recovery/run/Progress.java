@@ -146,13 +146,10 @@ public final class Progress {
                         .isPresent();
     }
 
-    /** It has only not stopped receiving in time, and was read nevertheless. */
+    /** Its I/O thread was not stopped, but it could be read. */
     private static boolean isConnecting(StrandReport strand) {
         return strand.isBackAsBefore()
-                && strand.failure()
-                        .filter(f -> f.step() instanceof Step.StopReplication
-                                && f.outcome().isEffectUnknown())
-                        .isPresent();
+                && strand.failure().filter(f -> f.step().changes()).isPresent();
     }
 
     /** Whether a candidate whose promotion failed may take writes nevertheless. */
@@ -171,8 +168,11 @@ public final class Progress {
         String reason = failed.stateLeft();
         boolean isReset = report.strands().stream()
                 .anyMatch(s -> s.key().equals(failed.key()) && s.hasDone(Step.ResetReplication.class));
+        // A candidate that only hangs in STOP REPLICA keeps its transactions; the next freeze shows whether it answers.
         boolean isGone = isReset
-                || failed.failure().map(f -> f.outcome().isEffectUnknown()).orElse(false);
+                || failed.failure()
+                        .filter(f -> f.outcome().isEffectUnknown() && !(f.step() instanceof Step.StopReplication))
+                        .isPresent();
         return isGone ? measurement.losing(failed.key(), reason) : measurement.rulingOut(failed.key(), reason);
     }
 

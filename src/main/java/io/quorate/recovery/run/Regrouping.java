@@ -2,26 +2,32 @@ package io.quorate.recovery.run;
 
 import io.quorate.model.BinlogCoordinates;
 import io.quorate.model.InstanceKey;
+import io.quorate.model.Member;
 import io.quorate.model.RecoveryRecord;
 import io.quorate.operations.plan.Plan;
+import io.quorate.operations.plan.Position;
 import io.quorate.operations.plan.Step;
-import io.quorate.operations.run.PlanReport;
+import io.quorate.operations.plan.Strand;
 import io.quorate.operations.run.StrandReport;
 import io.quorate.recovery.plan.DeadPrimaryPlanner;
 import io.quorate.recovery.plan.Measurement;
 import io.quorate.recovery.plan.PrimaryFailure;
+import io.quorate.recovery.plan.PromotionPoint;
 import io.quorate.recovery.plan.RecoveryPlan;
 import io.quorate.recovery.run.Repair.Repaired;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.stream.Stream;
 
 /**
  * What comes after a promotion: the group learns who leads the cluster, the former primary is fenced, the others follow,
- * and those that answer but do not are cut off. One recovery's own.
+ * stuck ones are left to background retries, and those that can never follow are detached. One recovery's own.
  */
 final class Regrouping {
 
@@ -29,12 +35,14 @@ final class Regrouping {
     private final DeadPrimaryPlanner planner;
     private final Aftermath aftermath;
     private final Progress progress;
+    private final ReplicaMoves moves;
 
     Regrouping(Workplace place, DeadPrimaryPlanner planner, Progress progress) {
         this.place = place;
         this.planner = planner;
         this.aftermath = new Aftermath(place.assignment(), place.policy());
         this.progress = progress;
+        this.moves = new ReplicaMoves(place, ReplicaMoves.Limit.ALL_STEPS);
     }
 
     CompletionStage<Repaired> follow(PrimaryFailure failure, RecoveryPlan plan, Measurement measurement) {
@@ -47,44 +55,127 @@ final class Regrouping {
         Surroundings with = place.with();
         place.agree(aftermath.ofPromotion(successor, with));
         CompletionStage<BinlogCoordinates> coordinates = place.endOfLog(successor);
-        Set<InstanceKey> connecting = measurement.connecting();
-        Latecomers.follow(with, successor, plan.following().only(connecting::contains), place.tenure(), place::record);
-        return place.run(plan.following().only(key -> !connecting.contains(key)))
-                .thenCompose(report -> detach(failure, plan, report, measurement)
-                        .thenCombine(coordinates, (fenced, at) -> new Repaired(succeeded(failure, plan, at), fenced)));
+        return moves.run(plan.following(), measurement.readings()).thenCompose(moved -> {
+            progress.took(moved.report());
+            Optional<String> interrupted = moved.report().fenced();
+            if (interrupted.isPresent()) {
+                progress.error("replicas were not all moved: " + interrupted.get());
+                return coordinates.thenApply(at -> new Repaired(succeeded(failure, plan, at), interrupted));
+            }
+            CompletionStage<List<String>> hindrances = checkCommits(failure, plan, measurement, moved);
+            return settle(failure, plan, moved, measurement)
+                    .thenCompose(fenced -> coordinates.thenCombine(
+                            hindrances,
+                            (at, reasons) ->
+                                    new Repaired(succeeded(failure, plan, at).failing(reasons), fenced)));
+        });
     }
 
-    /**
-     * Replicas that did not follow, but answer, are cut off; the result is why the fence was closed, if it was.
-     */
-    private CompletionStage<Optional<String>> detach(
-            PrimaryFailure failure, RecoveryPlan plan, PlanReport following, Measurement measurement) {
-        progress.took(following);
-        if (following.fenced().isPresent()) {
-            progress.error("replicas were not all moved: " + following.fenced().get());
-            return CompletableFuture.completedFuture(following.fenced());
-        }
-        List<InstanceKey> cutOff = new ArrayList<>(plan.lost().keySet());
-        cutOff.removeAll(measurement.failures().keySet());
-        for (StrandReport strand : following.failures()) {
+    /** Sorts the replicas that do not follow into pending and lost; the result is why that was interrupted, if it was. */
+    private CompletionStage<Optional<String>> settle(
+            PrimaryFailure failure, RecoveryPlan plan, ReplicaMoves.Moved moved, Measurement measurement) {
+        Map<InstanceKey, String> pending = new TreeMap<>(moved.deferred());
+        pending.forEach((key, why) -> progress.error(key + " does not follow " + plan.successor() + " yet: " + why));
+        List<InstanceKey> cutOff = new ArrayList<>();
+        plan.lost().forEach((key, why) -> {
+            if (measurement.failures().containsKey(key)
+                    || failure.topology()
+                            .member(key)
+                            .filter(ReplicaMoves::isHung)
+                            .isPresent()) {
+                pending.put(key, why);
+            } else {
+                cutOff.add(key);
+            }
+        });
+        for (StrandReport strand : moved.report().failures()) {
             progress.error(strand.stateLeft());
-            if (!Progress.isOnItsWay(strand)) {
+            if (ReplicaMoves.isStuck(strand)) {
+                pending.put(strand.key(), strand.stateLeft());
+            } else if (!Progress.isOnItsWay(strand)) {
                 progress.lose(strand.key(), strand.stateLeft());
-                cutOff.add(strand.key());
+                if (strand.failure()
+                        .filter(step -> step.outcome().isEffectUnknown())
+                        .isPresent()) {
+                    pending.put(strand.key(), strand.stateLeft());
+                } else {
+                    cutOff.add(strand.key());
+                }
             }
         }
+        recordOutcome(plan);
+        rememberPromotionPoint(plan, measurement, pending.keySet());
+        place.agree(aftermath.downtimes(
+                progress.lost().keySet(), place.with().clock().instant()));
+        return moves.run(planner.detach(failure, cutOff), measurement.readings())
+                .thenCombine(moves.retryLater(pending), (detached, stored) -> {
+                    detached.deferred().forEach((key, why) -> place.record(key + " is not detached: " + why));
+                    return detached.report().fenced();
+                });
+    }
+
+    private void recordOutcome(RecoveryPlan plan) {
         progress.lost().forEach((key, why) -> place.record("lost: " + key + ": " + why));
         place.recordSinceBegun("the others were moved");
-        plan.following().stages().stream()
-                .flatMap(stage -> stage.strands().stream())
+        strands(plan.following())
                 .filter(strand -> !progress.lost().containsKey(strand.key()))
                 .filter(strand -> strand.steps().stream().noneMatch(Step.StartReplication.class::isInstance))
                 .forEach(strand -> place.record(strand.key()
                         + " stays stopped, as somebody had left it; start-replica lets it follow " + plan.successor()));
-        place.agree(aftermath.downtimes(
-                progress.lost().keySet(), place.with().clock().instant()));
-        Plan detaching = planner.detach(failure, cutOff);
-        return place.run(detaching).thenApply(PlanReport::fenced);
+    }
+
+    /** A replica that is planned to start at the end of the successor's log has read exactly what the successor has. */
+    private void rememberPromotionPoint(RecoveryPlan plan, Measurement measurement, Set<InstanceKey> pending) {
+        Optional<Position> logEnd = Optional.of(new Position.EndOfLog(plan.successor()));
+        strands(plan.following().only(pending::contains))
+                .flatMap(strand -> strand.steps().stream())
+                .flatMap(step -> step instanceof Step.ChangeSource change
+                                && change.position().equals(logEnd)
+                        ? Stream.ofNullable(measurement.readings().get(step.key()))
+                                .flatMap(reading -> reading.channels().stream())
+                                .filter(channel -> channel.name().equals(change.channel()))
+                        : Stream.empty())
+                .findFirst()
+                .flatMap(channel -> place.logEndRead(plan.successor())
+                        .map(end -> new PromotionPoint(channel.readCoordinates(), plan.successor(), end)))
+                .ifPresent(point -> place.with()
+                        .work()
+                        .promotionPoints()
+                        .put(place.assignment().uid(), point));
+    }
+
+    /** Why the successor cannot commit; asks nothing where it was not blocked and has no semi-sync. */
+    private CompletionStage<List<String>> checkCommits(
+            PrimaryFailure failure, RecoveryPlan plan, Measurement measurement, ReplicaMoves.Moved moved) {
+        if (!place.policy().promotion().isApplied()) {
+            return CompletableFuture.completedFuture(List.of());
+        }
+        // After a leader change the successor is no longer in the failed primary's topology.
+        boolean mayWait = failure.topology()
+                        .member(plan.successor())
+                        .flatMap(Member::instance)
+                        .map(instance -> instance.semiSync().sourceEnabled())
+                        .orElse(true)
+                || place.assignment().inherited().isPresent()
+                || strands(plan.promotion())
+                        .flatMap(strand -> strand.steps().stream())
+                        .anyMatch(Step.SetSemiSync.class::isInstance);
+        boolean expectsReplicas = moved.report().strands().stream()
+                        .anyMatch(strand -> strand.hasDone(Step.StartReplication.class))
+                || moved.deferred().keySet().stream().anyMatch(place.with().work()::isMoving);
+        CommitCheck check = new CommitCheck(place, plan.successor());
+        return check.locks(Optional.ofNullable(measurement.readings().get(plan.successor())))
+                .thenCompose(locked -> locked.isEmpty() && mayWait
+                        ? check.semiSync(expectsReplicas)
+                        : CompletableFuture.completedFuture(locked))
+                .thenApply(reason -> {
+                    reason.ifPresent(place::record);
+                    return reason.stream().toList();
+                });
+    }
+
+    private static Stream<Strand> strands(Plan plan) {
+        return plan.stages().stream().flatMap(stage -> stage.strands().stream());
     }
 
     private RecoveryRecord.Result succeeded(PrimaryFailure failure, RecoveryPlan plan, BinlogCoordinates coordinates) {

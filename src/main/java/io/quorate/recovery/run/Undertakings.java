@@ -37,6 +37,11 @@ public final class Undertakings {
         return tell(new Undertaking(freeze.cutOff(), Optional.of(successor)));
     }
 
+    /** Stores the interrupted recovery's intent in this one, for background retries and for a further leader change. */
+    void resume(Undertaking inherited) {
+        var unused = tell(inherited);
+    }
+
     /** Completes when the group has agreed to the latest; with the reason when it has not. */
     public CompletionStage<Optional<String>> agreed() {
         return latest;

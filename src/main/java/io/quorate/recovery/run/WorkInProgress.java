@@ -1,5 +1,8 @@
 package io.quorate.recovery.run;
 
+import io.quorate.model.InstanceKey;
+import io.quorate.recovery.plan.PromotionPoint;
+import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -12,6 +15,8 @@ import java.util.concurrent.ConcurrentHashMap;
 public final class WorkInProgress {
 
     private final Set<Work> open = ConcurrentHashMap.newKeySet();
+    private final Set<InstanceKey> moving = ConcurrentHashMap.newKeySet();
+    private final Map<String, PromotionPoint> points = new ConcurrentHashMap<>();
 
     /** One recovery. */
     static final class Work {
@@ -43,5 +48,23 @@ public final class WorkInProgress {
     /** Completes, never exceptionally, when all that is under way now has ended. */
     public CompletionStage<Void> ended() {
         return CompletableFuture.allOf(open.stream().map(work -> work.ended).toArray(CompletableFuture[]::new));
+    }
+
+    /** A recovery runs steps on this replica, so that background retries leave it alone. */
+    void beginMove(InstanceKey replica) {
+        moving.add(replica);
+    }
+
+    void endMove(InstanceKey replica) {
+        moving.remove(replica);
+    }
+
+    boolean isMoving(InstanceKey replica) {
+        return moving.contains(replica);
+    }
+
+    /** By recovery uid, for pending replicas without GTIDs; modifiable. */
+    Map<String, PromotionPoint> promotionPoints() {
+        return points;
     }
 }

@@ -10,6 +10,7 @@ import io.quorate.operations.run.Fence;
 import io.quorate.operations.run.Lines;
 import io.quorate.operations.run.PlanExecutor;
 import io.quorate.operations.run.PlanReport;
+import io.quorate.operations.run.StepReport;
 import io.quorate.operations.run.Tenure;
 import io.quorate.policy.ClusterPolicy;
 import io.quorate.recovery.plan.RecoveryPolicy;
@@ -23,6 +24,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.function.Consumer;
 
 /** What the parts of one recovery share: its lines to servers, its fence, its journal and what it told the group. */
 public final class Workplace implements AutoCloseable {
@@ -42,6 +44,7 @@ public final class Workplace implements AutoCloseable {
     private final PlanExecutor executor;
     private final WorkInProgress.Work work;
     private final List<CompletableFuture<Outcome>> changes = new ArrayList<>();
+    private volatile boolean isClosed;
 
     public Workplace(Assignment assignment, Surroundings with, Tenure tenure, Fence cancellation) {
         this.assignment = assignment;
@@ -155,6 +158,27 @@ public final class Workplace implements AutoCloseable {
         return executor.run(plan, fence, step -> journal.record(step.describe()));
     }
 
+    /** For steps that may outlast the recovery: none changes a server after its end, and no connection stays open. */
+    CompletionStage<PlanReport> runObserved(Plan plan, Consumer<StepReport> listener) {
+        Fence whileOpen = () -> isClosed ? Optional.of("the recovery has ended") : Optional.empty();
+        return executor.run(plan, fence.and(whileOpen), step -> {
+                    if (!isClosed) {
+                        journal.record(step.describe());
+                    }
+                    listener.accept(step);
+                })
+                .whenComplete((report, error) -> {
+                    if (isClosed) {
+                        lines.close();
+                    }
+                });
+    }
+
+    /** Where a step of this recovery saw the server's binary log end. */
+    Optional<BinlogCoordinates> logEndRead(InstanceKey server) {
+        return executor.logEndRead(server);
+    }
+
     /** The same behind another fence: for what must be undone whoever leads. */
     public CompletionStage<PlanReport> run(Plan plan, Fence other) {
         return executor.run(plan, other, step -> journal.record(step.describe()));
@@ -175,6 +199,7 @@ public final class Workplace implements AutoCloseable {
 
     @Override
     public void close() {
+        isClosed = true;
         lines.close();
         lookout.close();
         journal.whenFlushed(() -> with.work().end(work));

@@ -368,10 +368,6 @@ class RecoveryTest {
         assertThat(result.lostReplicas()).isEmpty();
         assertThat(incident.servers.server("db4").executed().contains(connecting.executed()))
                 .isTrue();
-        assertThat(incident.steps())
-                .contains(
-                        "db2:3306 is not promoted: it waits for an answer of db1:3306, and cannot be stopped yet",
-                        "db2:3306 follows db4:3306 as soon as it can be stopped, in a minute at the latest");
         Awaitility.await().untilAsserted(() -> assertThat(connecting.source()).contains(key("db4")));
     }
 

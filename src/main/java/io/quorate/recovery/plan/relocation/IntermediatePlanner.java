@@ -42,7 +42,7 @@ public final class IntermediatePlanner implements RelocationPlanner {
                         sibling -> attempts.below(
                                 sibling, who, "a sibling of " + left.failed() + " in the same data center", false))
                 .or(() -> head(left, before, who, attempts, siblings))
-                .or(() -> belowHead(before, who, attempts))
+                .or(() -> belowHead(left, before, who, attempts))
                 .or(() ->
                         elsewhere(left, siblings, target -> attempts.below(target, who, nature(left, target), false)));
     }
@@ -67,12 +67,13 @@ public final class IntermediatePlanner implements RelocationPlanner {
                         true)));
     }
 
-    private static Optional<Round> belowHead(List<Round> before, List<InstanceKey> who, Attempts attempts) {
+    private static Optional<Round> belowHead(
+            Stranded left, List<Round> before, List<InstanceKey> who, Attempts attempts) {
         return first(
                 before.stream()
                         .filter(Round::isOfHead)
                         .flatMap(round -> round.who().stream())
-                        .filter(head -> !who.contains(head))
+                        .filter(head -> !who.contains(head) && !left.givenUp().contains(head))
                         .toList(),
                 head -> attempts.below(head, who, "it has taken the place of their source", false));
     }

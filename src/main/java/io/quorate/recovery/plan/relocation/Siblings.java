@@ -1,5 +1,6 @@
 package io.quorate.recovery.plan.relocation;
 
+import io.quorate.model.Blockage;
 import io.quorate.model.Instance;
 import io.quorate.model.InstanceKey;
 import io.quorate.model.Member;
@@ -84,6 +85,9 @@ record Siblings(List<InstanceKey> near, List<InstanceKey> far, Map<InstanceKey, 
         }
         if (!sibling.isReplicating()) {
             return Optional.of("it does not replicate");
+        }
+        if (!instance.hindrances().appliersWaitFor().isEmpty()) {
+            return Optional.of(Blockage.APPLIER_WAITING.describe());
         }
         if (!sibling.lagsAtMost(left.policy().thresholds().maintenanceLag())) {
             return Optional.of("it lags too much, or does not tell (ReasonableMaintenanceReplicationLagSeconds)");

@@ -6,26 +6,32 @@ import io.quorate.model.Member;
 import io.quorate.model.RecoveryRecord;
 import io.quorate.operations.run.FreshLook;
 import io.quorate.operations.run.PlanReport;
+import io.quorate.recovery.plan.Reading;
 import io.quorate.recovery.plan.relocation.RelocationPlanner;
 import io.quorate.recovery.plan.relocation.Round;
 import io.quorate.recovery.plan.relocation.Stranded;
 import io.quorate.recovery.run.Assignment;
+import io.quorate.recovery.run.Blockages;
 import io.quorate.recovery.run.Progress;
 import io.quorate.recovery.run.Repair;
+import io.quorate.recovery.run.ReplicaMoves;
 import io.quorate.recovery.run.Undertakings;
 import io.quorate.recovery.run.Workplace;
 import java.time.Duration;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 
 /**
  * Looks at the replicas of the dead server and at the servers around them, then moves them round by round, as the planner
  * says, until all have moved or nothing is left to try. Given up, with nothing changed, if the server is back by then.
- * One replica that cannot be moved keeps none of the others from it; it is named with the reason.
+ * One replica that cannot be moved keeps none of the others from it; it is named with the reason. Blocked replicas
+ * go last, so that none becomes the source of a free one, and are retried in the background if they cannot stop.
  *
  * <p>One round after another, on whatever thread finished the one before; nothing here blocks one.
  */
@@ -40,6 +46,9 @@ public final class Relocation implements Repair {
     private final Undertakings undertakings;
     private final Progress progress = new Progress();
     private final Moves moves = new Moves();
+    private final ReplicaMoves mover;
+    private final Map<InstanceKey, Reading> blocked = new HashMap<>();
+    private final Map<InstanceKey, String> pending = new TreeMap<>();
 
     public Relocation(Workplace place, RelocationPlanner planner) {
         Assignment assignment = place.assignment();
@@ -53,6 +62,7 @@ public final class Relocation implements Repair {
                 place.policy().lost(),
                 place.begun());
         this.undertakings = new Undertakings(place);
+        this.mover = new ReplicaMoves(place, ReplicaMoves.Limit.UNTIL_STOPPED);
     }
 
     @Override
@@ -122,9 +132,19 @@ public final class Relocation implements Repair {
                 .map(RecoveryRecord.Undertaking::cutOff)
                 .orElse(List.of());
         Stranded left = seen.reviving(diagnosed, inherited);
-        return undertakings
-                .agreed()
+        return findBlocked(seen)
+                .thenCompose(found -> undertakings.agreed())
                 .thenCompose(objection -> objection.map(this::fenced).orElseGet(() -> restart(left, inherited)));
+    }
+
+    private CompletionStage<Void> findBlocked(Stranded seen) {
+        List<Reading> readings = seen.waiting().stream()
+                .flatMap(key -> seen.topology().member(key).flatMap(Member::instance).stream())
+                .map(Reading::of)
+                .toList();
+        return Blockages.of(readings, place)
+                .thenAccept(found -> readings.forEach(reading -> Optional.ofNullable(found.get(reading.key()))
+                        .ifPresent(cause -> blocked.put(reading.key(), reading.blockedBy(cause)))));
     }
 
     /** Replicas that a recovery before this one has moved; those that it did not come to start are started. */
@@ -140,14 +160,28 @@ public final class Relocation implements Repair {
     }
 
     private CompletionStage<Repaired> next(Stranded left) {
-        return planner.next(left, moves.rounds())
+        return planner.next(left.givingUp(blocked.keySet()), moves.rounds())
+                .or(() -> planner.next(left, moves.rounds()))
                 .map(round -> move(round, left))
-                .orElseGet(() -> end(left));
+                .orElseGet(() -> retryLater(left).thenCompose(stored -> end(left)));
+    }
+
+    private CompletionStage<Void> retryLater(Stranded left) {
+        Map<InstanceKey, String> all = new TreeMap<>(pending);
+        if (moves.successor().isPresent()) {
+            left.topology().replicasOf(left.failed()).stream()
+                    .filter(replica -> left.silent().contains(replica.key()) && ReplicaMoves.isHung(replica))
+                    .forEach(replica -> all.put(replica.key(), "it does not answer"));
+        }
+        return mover.retryLater(all);
     }
 
     private CompletionStage<Repaired> move(Round round, Stranded left) {
         place.record(round.describe());
-        return place.run(round.plan()).thenCompose(report -> {
+        return mover.run(round.plan(), blocked).thenCompose(moved -> {
+            PlanReport report = moved.report();
+            pending.putAll(moved.deferred());
+            moved.deferred().forEach((key, why) -> progress.error(key + " is not moved yet: " + why));
             progress.took(report);
             moves.took(round, report);
             return report.fenced().isPresent()
@@ -166,8 +200,13 @@ public final class Relocation implements Repair {
         report.failures().forEach(strand -> {
             place.record("not moved: " + strand.stateLeft());
             progress.error(strand.stateLeft());
+            if (ReplicaMoves.isStuck(strand) && !strand.isBackAsBefore()) {
+                pending.put(strand.key(), strand.stateLeft());
+            }
         });
-        return left.moved(moves.arrived(report), round.below()).givingUp(moves.adrift(report));
+        return left.moved(moves.arrived(report), round.below())
+                .givingUp(moves.adrift(report))
+                .givingUp(pending.keySet());
     }
 
     private CompletionStage<Repaired> end(Stranded left) {
@@ -195,7 +234,9 @@ public final class Relocation implements Repair {
                 progress.error(key + " was not moved: " + sentence);
             }
         });
-        left.givenUp().forEach(key -> progress.lose(key, "it was left half-way"));
+        left.givenUp().stream()
+                .filter(key -> !pending.containsKey(key))
+                .forEach(key -> progress.lose(key, "it was left half-way"));
     }
 
     private String aliasOf(InstanceKey key) {

@@ -1,0 +1,182 @@
+package io.quorate.app;
+
+import static io.quorate.app.FailoverFixture.waiting;
+import static io.quorate.sandbox.ServerDistribution.MARIADB_11_4;
+import static io.quorate.sandbox.ServerDistribution.MYSQL_8_0;
+import static io.quorate.sandbox.ServerDistribution.MYSQL_9;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.quorate.model.PromotionRule;
+import io.quorate.model.RecoveryRecord;
+import io.quorate.sandbox.Lossless;
+import io.quorate.sandbox.SandboxServer;
+import io.quorate.sandbox.ServerDistribution;
+import java.sql.Connection;
+import java.sql.SQLException;
+import java.sql.Statement;
+import java.util.Map;
+import java.util.Optional;
+import org.junit.jupiter.api.Test;
+
+/** The primary dies while a session holds a lock on a replica. Each lock is held until the test releases it. */
+class StuckReplicaIT {
+
+    private static final String READ_LOCK = "FLUSH TABLES WITH READ LOCK";
+
+    @Test
+    void aFreeReplicaIsPromotedInsteadOfALockedPreferredOne() throws SQLException {
+        try (FailoverFixture fixture = FailoverFixture.start(MYSQL_8_0, builder -> builder.replicas(2))) {
+            SandboxServer locked = fixture.server("replica1");
+            SandboxServer free = fixture.server("replica2");
+            fixture.rule("replica1", PromotionRule.PREFER);
+            RecoveryRecord recovery;
+            try (Connection backup = locked.connect()) {
+                execute(backup, READ_LOCK);
+                killOnceReceivedBy(fixture, free);
+
+                recovery = fixture.awaitSettled(fixture.awaitRecovery());
+
+                assertThat(recovery.successor()).contains(free.key());
+                waiting("the locked replica receives from the new primary")
+                        .until(() -> locked.replication().source().equals(Optional.of(free.key())));
+            }
+            fixture.aftermathOf(recovery)
+                    .isFollowedByAll()
+                    .hasRowsUpTo(fixture.load().acknowledged());
+        }
+    }
+
+    @Test
+    void aReplicaUnderABackupLockAcknowledgesForTheNewPrimary() throws SQLException {
+        try (FailoverFixture fixture = semiSync(MYSQL_9);
+                Connection backup = fixture.server("replica2").connect()) {
+            execute(backup, "LOCK INSTANCE FOR BACKUP");
+            fixture.rule("replica2", PromotionRule.PREFER_NOT);
+            killOnceReceivedBy(fixture, fixture.server("replica1"));
+
+            RecoveryRecord recovery = fixture.awaitRecovery();
+
+            assertThat(recovery.result().orElseThrow().lostReplicas()).isEmpty();
+            assertThat(Lossless.isAwaited(fixture.server("replica1"))).isTrue();
+            fixture.aftermathOf(recovery).isFollowedByAll();
+        }
+    }
+
+    @Test
+    void aPrimaryThatCannotCommitIsReportedAndItsReplicaFollowsAfterANodeRestart() throws SQLException {
+        try (FailoverFixture fixture = semiSync(MARIADB_11_4)) {
+            SandboxServer locked = fixture.server("replica1");
+            SandboxServer free = fixture.server("replica2");
+            try (Connection backup = locked.connect()) {
+                execute(backup, "BACKUP STAGE START", "BACKUP STAGE BLOCK_COMMIT");
+                killOnceReceivedBy(fixture, free);
+
+                RecoveryRecord recovery = fixture.awaitSettled(fixture.awaitRecovery());
+
+                assertThat(recovery.successor()).contains(free.key());
+                assertThat(recovery.result().orElseThrow().isSuccessful()).isFalse();
+                assertThat(recovery.result().orElseThrow().lostReplicas()).isEmpty();
+                fixture.node().restart();
+            }
+            fixture.awaitHealthy(free, 1);
+            free.execute("INSERT INTO " + WriteLoad.TABLE + " VALUES (2000000000)");
+            waiting("the row is replicated").until(() -> Inspection.of(locked).hasRow(2_000_000_000));
+        }
+    }
+
+    @Test
+    void rowsThatOnlyALockedReplicaAcknowledgedAreWaitedFor() throws SQLException {
+        try (FailoverFixture fixture = semiSync(MARIADB_11_4)) {
+            SandboxServer locked = fixture.server("replica1");
+            SandboxServer behind = fixture.server("replica2");
+            try (Connection backup = locked.connect()) {
+                execute(backup, READ_LOCK);
+                FailoverFixture.stopReceiving(behind);
+                fixture.awaitRows(30);
+                fixture.load().stop();
+                fixture.primary().kill();
+                waiting("a candidate is chosen")
+                        .until(() -> fixture.recoveries().stream()
+                                .flatMap(recovery -> recovery.undertaking().stream())
+                                .anyMatch(intent -> intent.successor().isPresent()));
+                fixture.awaitRounds(4);
+
+                assertThat(fixture.writable()).isEmpty();
+            }
+            SandboxServer promoted =
+                    fixture.server(fixture.awaitRecovery().successor().orElseThrow());
+            long rows = fixture.load().acknowledged();
+            assertThat(Inspection.of(promoted).rowsUpTo(rows)).isEqualTo(rows);
+        }
+    }
+
+    @Test
+    void aReplicaBehindARowLockFollowsLaterWithoutGtids() throws SQLException {
+        try (FailoverFixture fixture =
+                FailoverFixture.byPosition(MYSQL_8_0, builder -> builder.replicas(2), Map.of())) {
+            SandboxServer locked = fixture.server("replica1");
+            RecoveryRecord recovery;
+            try (Connection report = locked.connect()) {
+                execute(report, "BEGIN", "SELECT * FROM " + WriteLoad.TABLE + " LOCK IN SHARE MODE");
+                killOnceReceivedBy(fixture, fixture.server("replica2"));
+
+                recovery = fixture.awaitSettled(fixture.awaitRecovery());
+
+                assertThat(locked.replication().source())
+                        .contains(fixture.primary().key());
+            }
+            fixture.aftermathOf(recovery).isFollowedByAll();
+        }
+    }
+
+    @Test
+    void aHungReplicaFollowsWhenItWakes() {
+        try (FailoverFixture fixture = FailoverFixture.start(MYSQL_8_0, builder -> builder.replicas(2))) {
+            SandboxServer hung = fixture.server("replica1");
+            hung.pause();
+            killOnceReceivedBy(fixture, fixture.server("replica2"));
+            RecoveryRecord recovery = fixture.awaitSettled(fixture.awaitRecovery());
+
+            hung.resume();
+
+            fixture.aftermathOf(recovery).isFollowedByAll();
+            waiting("its downtime ends")
+                    .until(() -> !fixture.node()
+                            .readModel()
+                            .state()
+                            .notes()
+                            .downtimes()
+                            .containsKey(hung.key()));
+        }
+    }
+
+    private static FailoverFixture semiSync(ServerDistribution distribution) {
+        FailoverFixture fixture = FailoverFixture.start(
+                distribution, builder -> builder.replicas(2).with(Lossless.options(distribution)));
+        Lossless.await(fixture.primary(), true);
+        waiting("the node sees semi-sync")
+                .until(() -> fixture.member(fixture.primary())
+                        .instance()
+                        .orElseThrow()
+                        .semiSync()
+                        .sourceActive());
+        return fixture;
+    }
+
+    /** Writes more rows, so that a locked applier has something to wait with. */
+    private static void killOnceReceivedBy(FailoverFixture fixture, SandboxServer replica) {
+        fixture.awaitRows(20);
+        fixture.load().stop();
+        waiting(replica + " has all rows")
+                .until(() -> Inspection.of(replica).hasRow(fixture.load().acknowledged()));
+        fixture.primary().kill();
+    }
+
+    private static void execute(Connection session, String... statements) throws SQLException {
+        try (Statement statement = session.createStatement()) {
+            for (String sql : statements) {
+                statement.execute(sql);
+            }
+        }
+    }
+}

@@ -1,0 +1,310 @@
+package io.quorate.recovery.run;
+
+import static io.quorate.model.Topologies.key;
+import static io.quorate.recovery.run.Incident.result;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import akka.actor.testkit.typed.javadsl.ActorTestKit;
+import io.quorate.hooks.HookPoint;
+import io.quorate.model.Blockage;
+import io.quorate.model.ClusterFilter;
+import io.quorate.model.ProbeFailure;
+import io.quorate.model.RecoveryKind;
+import io.quorate.model.RecoveryRecord;
+import io.quorate.model.ServerStatus;
+import io.quorate.model.ServerStatus.State;
+import io.quorate.mysql.ReplicationThreads;
+import io.quorate.mysql.ServerException;
+import io.quorate.mysql.ServerGateway;
+import io.quorate.mysql.SourceChange;
+import io.quorate.operations.run.FakeServer;
+import io.quorate.recovery.plan.RecoveryPolicy;
+import io.quorate.statemachine.FleetChange;
+import io.quorate.statemachine.NoteChange;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.List;
+import java.util.Optional;
+import java.util.TreeSet;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import org.awaitility.Awaitility;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.EnumSource;
+
+/** Recoveries with a stuck replica, and the retries after them, on servers in memory. */
+class StuckReplicaTest {
+
+    private static final String DRAWING = """
+            db1 primary refused gtid=1-905
+            + db2 io-error gtid=1-905
+            + db3 io-error gtid=1-900
+            + db4 io-error gtid=1-903
+            """;
+
+    private static final String INTERMEDIATE = """
+            db1 primary
+            + db2 refused
+              + db3 io-error gtid=1-905
+              + db4 io-error gtid=1-903
+              + db5 io-error gtid=1-900
+            """;
+
+    private static final ActorTestKit KIT = ActorTestKit.create();
+    private static final ExecutorService BLOCKING = Executors.newCachedThreadPool();
+
+    private Incident incident = incident(DRAWING);
+
+    @AfterAll
+    static void stop() {
+        KIT.shutdownTestKit();
+        BLOCKING.shutdownNow();
+    }
+
+    @ParameterizedTest
+    @EnumSource(mode = EnumSource.Mode.EXCLUDE, names = "STOP_PENDING")
+    void aBlockedMySqlReplicaIsRepointedWithoutStoppingItsSqlThread(Blockage cause) {
+        server("db3").block(cause);
+
+        RecoveryRecord.Result result = result(incident.recover());
+
+        assertThat(result.errors()).isEmpty();
+        assertFollows("db3", "db2");
+        assertThat(server("db3").calls()).doesNotContain("stop BOTH");
+    }
+
+    @Test
+    void aStopThatHangsDelaysNeitherHooksNorPublishing() {
+        CompletableFuture<Boolean> released = new CompletableFuture<>();
+        server("db2").before("reset", () -> server("db3").before("stop", released::join));
+
+        RecoveryRecord.Result result = result(incident.recover());
+
+        assertThat(result.isSuccessful()).isTrue();
+        assertThat(result.lostReplicas()).isEmpty();
+        assertThat(incident.points).contains(HookPoint.POST_FAILOVER);
+        assertThat(incident.log.state().keyValues().pairs()).containsEntry("mysql/master/orders", "db2:3306");
+        assertFollows("db4", "db2");
+        released.complete(true);
+        retryUntil("db3", State.REJOINED);
+        assertFollows("db3", "db2");
+    }
+
+    @Test
+    void aRejectedStopIsRetriedByTheNextLeader() {
+        server("db2").before("reset", () -> server("db3").block(Blockage.BACKUP_LOCK));
+        assertThat(result(incident.recover()).lostReplicas()).isEmpty();
+        incident.log.loseLeadership();
+        attempt("db3");
+        assertThat(server("db3").source()).contains(key("db1"));
+
+        incident.log.lead(9);
+
+        retryUntil("db3", State.REJOINED);
+        assertFollows("db3", "db2");
+    }
+
+    @Test
+    void noStatementQueuesBehindAnUnfinishedStop() {
+        leavePending();
+        server("db3").block(Blockage.STOP_PENDING);
+        int before = server("db3").calls().size();
+
+        attempt("db3");
+
+        assertThat(server("db3").calls().stream().skip(before)).containsOnly("probe");
+        assertThat(status("db3").state()).isEqualTo(State.REPOINT_PENDING);
+    }
+
+    @Test
+    void aPendingReplicaInMaintenanceIsLeftAlone() {
+        leavePending();
+        incident.log.propose(
+                new NoteChange.BeginMaintenance(key("db3"), "dba", "restore", Instant.now(), Optional.empty()));
+
+        attempt("db3");
+
+        assertThat(server("db3").source()).contains(key("db1"));
+    }
+
+    @Test
+    void aPendingReplicaThatAnOperatorMovedStaysThere() throws ServerException {
+        leavePending();
+        try (ServerGateway line = incident.servers.forOperations(key("db3"))) {
+            line.stopReplication("", ReplicationThreads.BOTH);
+            line.changeSource("", new SourceChange(key("db4"), SourceChange.Positioning.ORACLE_GTID, Optional.empty()));
+            line.startReplication("", ReplicationThreads.BOTH);
+        }
+
+        retryUntil("db3", State.REJOINED);
+
+        assertFollows("db3", "db4");
+    }
+
+    @Test
+    void aPendingReplicaThatAnOperatorHadStoppedStaysStopped() {
+        incident = incident(DRAWING.replace("db3 io-error", "db3 stopped"));
+        leavePending();
+
+        retryUntil("db3", State.REJOINED);
+
+        assertThat(server("db3").source()).contains(key("db2"));
+        assertThat(server("db3").isIoRunning()).isFalse();
+    }
+
+    @Test
+    void aHungReplicaThatWakesWithMoreThanTheNewPrimaryIsNotTouched() {
+        server("db2").failOn("readStatus", ProbeFailure.Kind.TIMEOUT);
+        assertThat(result(incident.recover()).successor()).contains(key("db4"));
+        server("db2").mend("readStatus");
+
+        retryUntil("db2", State.LOST);
+
+        assertThat(server("db2").calls()).containsOnly("readStatus", "probe");
+    }
+
+    @ParameterizedTest
+    @EnumSource(names = {"TIMEOUT", "SERVER_ERROR"})
+    void transactionsOfACandidateThatCannotStopAreFetchedFromIt(ProbeFailure.Kind failure) {
+        incident.meanwhile.put(HookPoint.FENCING, () -> server("db2").failOn("stop", failure));
+
+        RecoveryRecord.Result result = result(incident.recover());
+
+        assertThat(result.successor()).contains(key("db4"));
+        assertThat(server("db4").executed()).isEqualTo(server("db2").executed());
+    }
+
+    @Test
+    void nothingIsPromotedWhileOnlyABlockedRelayLogHoldsTransactions() {
+        incident = incident(DRAWING.replace("db2 io-error gtid=1-905", "db2 io-error gtid=1-900 retrieved=1-905"));
+        server("db2").block(Blockage.APPLIER_WAITING);
+
+        assertThat(result(incident.recover()).successor()).isEmpty();
+
+        assertThat(incident.servers.writableAndUp()).isZero();
+        assertThat(server("db2").calls()).noneMatch(call -> call.startsWith("changeSource") || call.equals("reset"));
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "semi-sync-timeout=1h clients=0, false",
+        "semi-sync-timeout=1h clients=1, true",
+        "semi-sync-timeout=1h clients=1 wait=2, false",
+        "semi-sync-timeout=1h clients=0 no-wait-without-replicas, true",
+        "semi-sync-timeout=10s clients=0, true"
+    })
+    void successRequiresThatSemiSyncLetsThePrimaryCommit(String semiSync, boolean isSuccessful) {
+        incident = incident("db1 primary refused\n+ db2 io-error semi-sync-active " + semiSync);
+
+        RecoveryRecord.Result result = result(incident.recover());
+
+        assertThat(result.isSuccessful()).isEqualTo(isSuccessful);
+        assertThat(result.successor()).contains(key("db2"));
+        assertThat(incident.points).contains(HookPoint.POST_PRIMARY_FAILOVER);
+        assertThat(server("db2").calls()).doesNotContain("setSemiSyncSource false");
+    }
+
+    @Test
+    void semiSyncIsNotEnabledForAReplicaThatWillNotAcknowledge() {
+        incident = incident("""
+                db1 primary refused semi-sync-active gtid=1-905
+                + db2 io-error semi-sync-replica gtid=1-905
+                + db3 stopped semi-sync-replica gtid=1-900
+                """);
+
+        assertThat(result(incident.recover()).successor()).contains(key("db2"));
+
+        assertThat(server("db2").calls()).doesNotContain("setSemiSyncSource true");
+    }
+
+    @Test
+    void aPrimaryUnderAGlobalReadLockIsNoSuccess() {
+        incident = incident("db1 primary refused\n+ db2 io-error");
+        server("db2").block(Blockage.GLOBAL_READ_LOCK);
+
+        RecoveryRecord.Result result = result(incident.recover());
+
+        assertThat(result.successor()).contains(key("db2"));
+        assertThat(result.isSuccessful()).isFalse();
+    }
+
+    @Test
+    void aBlockedReplicaDoesNotReplaceAnIntermediateSource() {
+        intermediate(INTERMEDIATE);
+        server("db3").block(Blockage.APPLIER_WAITING);
+
+        assertThat(result(incident.recover()).errors()).isEmpty();
+
+        for (String replica : List.of("db3", "db4", "db5")) {
+            assertThat(server(replica).source().orElseThrow()).isNotIn(key("db2"), key("db3"));
+        }
+    }
+
+    @Test
+    void aStuckReplicaOfAnIntermediateSourceFollowsLater() {
+        intermediate(INTERMEDIATE + "+ db6\n");
+        CompletableFuture<Boolean> released = new CompletableFuture<>();
+        server("db3").before("stop", released::join);
+
+        RecoveryRecord.Result result = result(incident.recover());
+
+        assertThat(result.lostReplicas()).isEmpty();
+        assertThat(incident.points).contains(HookPoint.POST_INTERMEDIATE_FAILOVER);
+        assertFollows("db4", "db6");
+        released.complete(true);
+        retryUntil("db3", State.REJOINED);
+        assertFollows("db3", "db6");
+    }
+
+    private static Incident incident(String drawing) {
+        Incident incident = new Incident(KIT, BLOCKING, drawing);
+        incident.log.propose(new FleetChange.Discover(new TreeSet<>(List.of(key("db2"), key("db3")))));
+        return incident;
+    }
+
+    private void intermediate(String drawing) {
+        incident = incident(drawing).of(RecoveryKind.INTERMEDIATE_SOURCE, "DeadIntermediateMaster", "db2");
+        incident.policy =
+                RecoveryPolicy.DEFAULT.with(RecoveryPolicy.Scope.DEFAULT.withIntermediateSources(ClusterFilter.ALL));
+    }
+
+    private void leavePending() {
+        server("db3").block(Blockage.STOP_PENDING);
+        incident.recover();
+        server("db3").unblock();
+        assertThat(status("db3").state()).isEqualTo(State.REPOINT_PENDING);
+    }
+
+    private void attempt(String replica) {
+        new RepointRetry(status(replica), incident.surroundings())
+                .attempt()
+                .toCompletableFuture()
+                .join();
+    }
+
+    private void retryUntil(String replica, State wanted) {
+        assertThat(status(replica).state()).isEqualTo(State.REPOINT_PENDING);
+        PendingReplicas retries = new PendingReplicas(incident.surroundings());
+        Awaitility.await().atMost(Duration.ofSeconds(30)).untilAsserted(() -> {
+            retries.retry();
+            assertThat(status(replica).state()).as("%s", incident.steps()).isEqualTo(wanted);
+        });
+    }
+
+    private ServerStatus status(String name) {
+        return incident.log.state().recoveries().servers().of(key(name)).orElseThrow();
+    }
+
+    private FakeServer server(String name) {
+        return incident.servers.server(name);
+    }
+
+    private void assertFollows(String replica, String source) {
+        assertThat(server(replica).source()).as("%s", incident.steps()).contains(key(source));
+        assertThat(server(replica).isReplicating()).isTrue();
+    }
+}
