@@ -36,12 +36,29 @@ public final class ReplicationControl {
 
     /** Stops and forgets the source; the server is a replica no more. */
     public void reset() {
-        server.execute(sql.stop(), sql.reset());
+        server.execute(sql.stop(), sql.reset(channel()));
     }
 
     /** Replicates from another server from now on, whatever it did before. */
     public void follow(SandboxServer source, ReplicationLink link) {
         server.execute(sql.stop(), sql.changeSource(source.key(), link), sql.start());
+    }
+
+    /** Like {@link #follow}, but deletes the present channel first, which may have another name. */
+    public void replaceChannel(SandboxServer source, ReplicationLink link) {
+        server.execute(sql.stop(), sql.reset(channel()), sql.changeSource(source.key(), link), sql.start());
+    }
+
+    /** Name of the first channel; empty for the default channel and for a server that is no replica. */
+    public String channel() {
+        return status(sql.channelColumn()).orElse("");
+    }
+
+    /** Whether the first channel has the name, account and TLS setting of this link. */
+    public boolean uses(ReplicationLink link) {
+        return channel().equals(link.channel())
+                && status(sql.sourceColumn("User")).equals(Optional.of(link.account()))
+                && isYes(sql.sourceColumn("SSL_Allowed")) == link.usesTls();
     }
 
     /** Whether both threads run and the source is connected. */

@@ -29,19 +29,26 @@ final class ReplicationSql {
         link.heartbeat().ifPresent(period -> all.add(word + "HEARTBEAT_PERIOD=" + seconds(period)));
         if (installation.isMariaDb()) {
             all.add("MASTER_USE_GTID=slave_pos");
-            // From 11.4 on a replica insists on encryption, which sandbox servers of MariaDB do not offer.
-            all.add("MASTER_SSL=0");
+            // From 11.4 on a replica insists on encryption, which sandbox servers of MariaDB do not offer by default.
+            all.add(link.usesTls() ? "MASTER_SSL=1, MASTER_SSL_VERIFY_SERVER_CERT=0" : "MASTER_SSL=0");
         } else {
             all.add(word + "AUTO_POSITION=1");
             if (installation.version() >= 80_011) {
                 all.add("GET_" + word + "PUBLIC_KEY=1");
             }
-            if (installation.version() >= 80_400) {
+            if (link.usesTls()) {
+                all.add(word + "SSL=1");
+            } else if (installation.version() >= 80_400) {
                 // Later versions encrypt by themselves, which hides from a link who is connecting.
                 all.add(word + "SSL=0");
             }
         }
-        return (saysSource() ? "CHANGE REPLICATION SOURCE TO " : "CHANGE MASTER TO ") + String.join(", ", all);
+        String options = String.join(", ", all);
+        if (installation.isMariaDb()) {
+            return "CHANGE MASTER '" + link.channel() + "' TO " + options;
+        }
+        return (saysSource() ? "CHANGE REPLICATION SOURCE TO " : "CHANGE MASTER TO ") + options + " FOR CHANNEL '"
+                + link.channel() + "'";
     }
 
     String connectRetry(Duration interval) {
@@ -62,19 +69,30 @@ final class ReplicationSql {
     }
 
     String start() {
-        return saysReplica() ? "START REPLICA" : "START SLAVE";
+        return installation.isMariaDb() ? "START ALL SLAVES" : saysReplica() ? "START REPLICA" : "START SLAVE";
     }
 
     String stop() {
-        return saysReplica() ? "STOP REPLICA" : "STOP SLAVE";
+        return installation.isMariaDb() ? "STOP ALL SLAVES" : saysReplica() ? "STOP REPLICA" : "STOP SLAVE";
     }
 
     String reset() {
-        return stop().replace("STOP", "RESET") + " ALL";
+        return saysReplica() ? "RESET REPLICA ALL" : "RESET SLAVE ALL";
+    }
+
+    /** MariaDB resets only the connection that is named; MySQL resets all channels. */
+    String reset(String channel) {
+        return installation.isMariaDb() ? "RESET SLAVE '" + channel + "' ALL" : reset();
+    }
+
+    String channelColumn() {
+        return installation.isMariaDb() ? "Connection_name" : "Channel_Name";
     }
 
     String status() {
-        return saysReplica() ? "SHOW REPLICA STATUS" : "SHOW SLAVE STATUS";
+        return installation.isMariaDb()
+                ? "SHOW ALL SLAVES STATUS"
+                : saysReplica() ? "SHOW REPLICA STATUS" : "SHOW SLAVE STATUS";
     }
 
     String sourceColumn(String what) {

@@ -21,8 +21,7 @@ import java.util.stream.Collectors;
  * code 1, the seed, the round and the timeline at the first thing that is not as it must be.
  *
  * <p>Arguments: number of rounds (20), seed (printed), number of the first round (1), version ({@code MYSQL_8_0}),
- * then {@code semi-sync} for replication that loses nothing, {@code rejoin} for servers that get their place again by
- * themselves.
+ * then any of {@code semi-sync}, {@code rejoin} and {@code keep-going}; see {@link Extra}.
  */
 public final class SoakBench {
 
@@ -44,16 +43,23 @@ public final class SoakBench {
         List<Round> all = new ArrayList<>();
         try (Sandbox sandbox = Sandbox.open(message -> {})) {
             Programme programme = new Programme(distribution, extras, seed, first, rounds, Duration.ofDays(1));
-            Soak.play(sandbox, programme, round -> {
-                all.add(round);
-                Report.line(
-                        "%4d  %-38s %s %6d ms without a row, %d rows lost",
-                        round.number(),
-                        round.fault(),
-                        round.isReplaced() ? "replaced" : "stays   ",
-                        round.outage().toMillis(),
-                        round.lost());
-            });
+            Soak.play(
+                    sandbox,
+                    programme,
+                    round -> {
+                        all.add(round);
+                        Report.line(
+                                "%4d  %-38s %s %6d ms without a row, %d rows lost, %d before fencing, %2d s %s",
+                                round.number(),
+                                round.fault(),
+                                round.isReplaced() ? "replaced" : "stays   ",
+                                round.outage().toMillis(),
+                                round.lost(),
+                                round.beforeFencing(),
+                                round.length().toSeconds(),
+                                round.circumstances());
+                    },
+                    failure -> Report.line("%s", failure));
             report(all);
         } catch (AssertionError e) {
             Report.line("%s", String.valueOf(e.getMessage()));
@@ -78,11 +84,13 @@ public final class SoakBench {
                                 .toArray())
                         .summary("%.0f")));
         Report.line(
-                "rounds %d, primaries replaced %d, rows lost that no reachable server had %d, load average after %s",
+                "rounds passed %d, primaries replaced %d, rows lost that no reachable server had %d, load average after %s",
                 all.size(),
                 all.stream().filter(Round::isReplaced).count(),
                 all.stream().mapToInt(Round::lost).sum(),
                 Machine.load());
-        Report.line("rows lost that a reachable server had: 0; well servers replaced: 0; recoveries that hang: 0");
+        Report.line(
+                "rows acknowledged by a replaced primary between waking and being fenced: %d",
+                all.stream().mapToInt(Round::beforeFencing).sum());
     }
 }

@@ -21,7 +21,14 @@ public final class Lossless {
 
     private Lossless() {}
 
-    /** Of each server. Of MySQL, the sandbox has the plugins for {@code MYSQL_9} alone. */
+    /** The sandbox's builds of MySQL before 8.4 come without the semi-sync plugins. */
+    public static boolean isAvailable(ServerDistribution distribution) {
+        return distribution.isMariaDb()
+                || distribution == ServerDistribution.MYSQL_8_4
+                || distribution == ServerDistribution.MYSQL_9;
+    }
+
+    /** Of each server. */
     public static String[] options(ServerDistribution distribution) {
         return (distribution.isMariaDb() ? MARIADB : MYSQL).clone();
     }

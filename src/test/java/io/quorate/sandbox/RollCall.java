@@ -112,6 +112,11 @@ public record RollCall(List<Entry> entries) {
 
     /** A sentence for each thing that is not as it should be. */
     public List<String> complaints() {
+        return complaints(GtidSet.parse(""));
+    }
+
+    /** @param errant transactions that a test put on a replica on purpose */
+    public List<String> complaints(GtidSet errant) {
         Optional<Entry> primary =
                 primary().flatMap(server -> entryOf(server.key())).filter(entry -> !entry.isReplicating());
         if (primary.isEmpty()) {
@@ -124,7 +129,8 @@ public record RollCall(List<Entry> entries) {
                     all.add(describe(entry) + " and is not below "
                             + primary.get().server());
                 }
-                GtidSet own = entry.executed().subtract(primary.get().executed());
+                GtidSet own =
+                        entry.executed().subtract(primary.get().executed()).subtract(errant);
                 if (!own.isEmpty() && !isNewer(own, primary.get())) {
                     all.add(entry.server() + " has transactions that "
                             + primary.get().server() + " lacks: " + own.toLine());

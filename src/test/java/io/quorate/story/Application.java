@@ -8,11 +8,11 @@ import java.sql.SQLException;
 import java.sql.Statement;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.Set;
+import java.util.SortedSet;
+import java.util.TreeSet;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.locks.LockSupport;
@@ -30,7 +30,6 @@ final class Application implements AutoCloseable {
     /** Class of SQL states; the driver does not always say that the connection is closed then. */
     private static final String CONNECTION_LOST = "08";
 
-    private static final Duration BETWEEN_ROWS = Duration.ofMillis(5);
     private static final Duration AFTER_FAILURE = Duration.ofMillis(50);
 
     private final Duration betweenRows;
@@ -48,8 +47,8 @@ final class Application implements AutoCloseable {
         }
     }
 
-    /** @param at as {@link System#nanoTime()} */
-    record Acknowledgement(long row, SandboxServer by, long at) {}
+    /** Times are those of {@link System#nanoTime()}. */
+    record Acknowledgement(long row, SandboxServer by, long sentAt, long at) {}
 
     /** Creates what it needs on the primary; replicas must have it before the application starts. */
     static void prepare(SandboxServer primary) {
@@ -58,10 +57,6 @@ final class Application implements AutoCloseable {
                 "CREATE TABLE " + TABLE + " (id BIGINT PRIMARY KEY)",
                 "CREATE USER '" + ACCOUNT + "'@'%' IDENTIFIED BY '" + ACCOUNT + "'",
                 "GRANT INSERT ON story.* TO '" + ACCOUNT + "'@'%'");
-    }
-
-    static Application over(List<SandboxServer> servers) {
-        return over(servers, BETWEEN_ROWS);
     }
 
     /** @param betweenRows how long each client rests after a row; twice as long where it was refused */
@@ -82,7 +77,7 @@ final class Application implements AutoCloseable {
                 }
             } catch (SQLException notThere) {
                 refusals.put(server, "no connection");
-                LockSupport.parkNanos(AFTER_FAILURE.toNanos());
+                LockSupport.parkNanos(Math.max(AFTER_FAILURE.toNanos(), 5 * betweenRows.toNanos()));
             }
         }
     }
@@ -94,6 +89,7 @@ final class Application implements AutoCloseable {
      */
     private boolean isWritten(Statement statement, SandboxServer server) throws SQLException {
         long row = numbers.incrementAndGet();
+        long sentAt = System.nanoTime();
         try {
             statement.execute("INSERT INTO " + TABLE + " VALUES (" + row + ")");
         } catch (SQLException refused) {
@@ -104,7 +100,7 @@ final class Application implements AutoCloseable {
             return false;
         }
         synchronized (acknowledged) {
-            acknowledged.add(new Acknowledgement(row, server, System.nanoTime()));
+            acknowledged.add(new Acknowledgement(row, server, sentAt, System.nanoTime()));
         }
         return true;
     }
@@ -143,21 +139,23 @@ final class Application implements AutoCloseable {
 
     /** Those of these rows that the server does not have. */
     static List<Acknowledgement> missing(List<Acknowledgement> rows, SandboxServer server) {
-        Optional<Long> first = rows.stream().map(Acknowledgement::row).min(Long::compare);
-        if (first.isEmpty()) {
-            return List.of();
-        }
-        Set<Long> there = new HashSet<>();
+        Set<Long> there = rows(server);
+        return rows.stream().filter(row -> !there.contains(row.row())).toList();
+    }
+
+    /** The contents of the table on this server. */
+    static SortedSet<Long> rows(SandboxServer server) {
+        SortedSet<Long> there = new TreeSet<>();
         try (Connection connection = server.connect();
                 Statement statement = connection.createStatement();
-                ResultSet found = statement.executeQuery("SELECT id FROM " + TABLE + " WHERE id >= " + first.get())) {
+                ResultSet found = statement.executeQuery("SELECT id FROM " + TABLE)) {
             while (found.next()) {
                 there.add(found.getLong(1));
             }
         } catch (SQLException e) {
             throw new IllegalStateException(server + " does not tell its rows: " + e.getMessage(), e);
         }
-        return rows.stream().filter(row -> !there.contains(row.row())).toList();
+        return there;
     }
 
     @Override

@@ -2,79 +2,56 @@ package io.quorate.story;
 
 import io.quorate.sandbox.ReplicationLink;
 import io.quorate.sandbox.SandboxServer;
+import io.quorate.sandbox.SandboxTopology;
 import java.sql.Connection;
-import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.sql.Statement;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Collectors;
 
 /**
- * A consistent copy of a replica's rows with the GTIDs they stand for: what a former primary with transactions of its own
- * is made anew from.
+ * A consistent copy of the primary's rows with their GTIDs, from which a diverged or incomplete server is rebuilt.
+ *
+ * @param history as {@link Transactions#of} gives it
  */
-record Copy(String executed, List<String> rows) {
+record Copy(String history, String position, Set<Long> rows) {
 
-    private static final int ROWS_PER_STATEMENT = 1000;
-
-    Copy {
-        rows = List.copyOf(rows);
-    }
-
-    /** Of a replica that follows this primary and no former one; its applier rests meanwhile. */
-    static Copy of(Scene scene, SandboxServer primary) {
-        SandboxServer donor = scene.servers().stream()
-                .filter(server -> server.replication().source().equals(Optional.of(primary.key())))
-                .filter(server -> server.replication().isRunning())
-                .findFirst()
-                .orElseThrow(() -> new IllegalStateException("no replica is well enough to be copied"));
-        try (Connection connection = donor.connect();
+    static Copy of(SandboxServer primary) {
+        try (Connection connection = primary.connect();
                 Statement statement = connection.createStatement()) {
-            statement.execute("STOP REPLICA SQL_THREAD");
-            try {
-                return new Copy(
-                        donor.replication().position(), column(statement, "SELECT id FROM " + Application.TABLE));
-            } finally {
-                statement.execute("START REPLICA SQL_THREAD");
-            }
+            statement.execute("FLUSH TABLES WITH READ LOCK");
+            return new Copy(Transactions.of(primary), primary.replication().position(), Application.rows(primary));
         } catch (SQLException e) {
-            throw new IllegalStateException(donor + " cannot be copied: " + e.getMessage(), e);
+            throw new IllegalStateException(primary + " cannot be copied: " + e.getMessage(), e);
         }
     }
 
-    private static List<String> column(Statement statement, String query) throws SQLException {
-        List<String> all = new ArrayList<>();
-        try (ResultSet rows = statement.executeQuery(query)) {
-            while (rows.next()) {
-                all.add(rows.getString(1));
-            }
+    /** Replaces the server's data and GTID history, and makes it a replica of the source. */
+    void onto(SandboxServer server, SandboxServer source, ReplicationLink link) {
+        boolean isMariaDb = server.distribution().isMariaDb();
+        server.replication().stop();
+        List<String> statements = new ArrayList<>(List.of("SET SESSION sql_log_bin = 0"));
+        if (!isMariaDb) {
+            statements.add("SET GLOBAL super_read_only = 0");
         }
-        return all;
-    }
-
-    /** The server forgets what it had and goes on as a replica. */
-    void onto(SandboxServer server, SandboxServer source) {
-        List<String> statements = new ArrayList<>(List.of(
-                "STOP REPLICA",
-                "RESET REPLICA ALL",
-                "SET GLOBAL super_read_only = 0",
-                "SET SESSION sql_log_bin = 0",
-                "TRUNCATE " + Application.TABLE));
-        for (int from = 0; from < rows.size(); from += ROWS_PER_STATEMENT) {
-            List<String> some = rows.subList(from, Math.min(rows.size(), from + ROWS_PER_STATEMENT));
-            statements.add("INSERT INTO " + Application.TABLE + " VALUES (" + String.join("), (", some) + ")");
-        }
-        boolean saysBinary = server.version() >= 80_400;
-        statements.addAll(List.of(
-                saysBinary ? "RESET BINARY LOGS AND GTIDS" : "RESET MASTER",
-                "SET GLOBAL gtid_purged = '" + executed.replace("\n", "") + "'",
-                "SET GLOBAL super_read_only = 1"));
+        statements.add("DELETE FROM " + Application.TABLE);
+        statements.add(rows.stream()
+                .map(String::valueOf)
+                .collect(Collectors.joining("), (", "INSERT INTO " + Application.TABLE + " VALUES (", ")")));
+        statements.addAll(
+                isMariaDb
+                        ? List.of(
+                                "RESET MASTER",
+                                "SET GLOBAL gtid_binlog_state = '" + history + "'",
+                                "SET GLOBAL gtid_slave_pos = '" + position + "'")
+                        : List.of(
+                                server.version() >= 80_400 ? "RESET BINARY LOGS AND GTIDS" : "RESET MASTER",
+                                "SET GLOBAL gtid_purged = '" + history + "'",
+                                "SET GLOBAL super_read_only = 1"));
         server.execute(statements.toArray(String[]::new));
-        server.replication().follow(source, ReplicationLink.standard());
-        Optional<String> trouble = server.replication().status("Last_IO_Error").filter(error -> !error.isEmpty());
-        trouble.ifPresent(error -> {
-            throw new IllegalStateException(server + " does not follow after it was copied anew: " + error);
-        });
+        server.replication().replaceChannel(source, link);
+        SandboxTopology.awaitReplicating(server, Scene.PATIENCE);
     }
 }

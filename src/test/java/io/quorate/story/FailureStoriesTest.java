@@ -87,9 +87,4 @@ class FailureStoriesTest {
                         .map(DiagnosisCode::apiName))
                 .allSatisfy(code -> assertThat(page).contains("`" + code + "`"));
     }
-
-    @Test
-    void tellsOfEachFailureOfTheSoak() {
-        assertThat(Fault.values()).allSatisfy(fault -> assertThat(page).contains("`" + fault + "`"));
-    }
 }

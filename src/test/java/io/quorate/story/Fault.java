@@ -3,6 +3,7 @@ package io.quorate.story;
 import io.quorate.cluster.ClusterNode;
 import io.quorate.sandbox.SandboxServer;
 import java.time.Duration;
+import java.util.EnumSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.locks.LockSupport;
@@ -39,6 +40,16 @@ enum Fault {
         @Override
         void strike(Scene scene, RandomGenerator random) {
             Scene.link(scene.primary()).stallOnly("quorate");
+        }
+    },
+    PRIMARY_STALLS_BRIEFLY(Ending.NOTHING) {
+        @Override
+        void strike(Scene scene, RandomGenerator random) {
+            long end = System.nanoTime()
+                    + Duration.ofMillis(random.nextInt(3000, 5000)).toNanos();
+            scene.hang(scene.primary());
+            Scene.sleep(Duration.ofNanos(end - System.nanoTime()));
+            scene.primary().resume();
         }
     },
     REPLICA_KILLED(Ending.NOTHING) {
@@ -131,6 +142,7 @@ enum Fault {
             SandboxServer primary = scene.primary();
             scene.kill(primary);
             pause(random);
+            Scene.link(primary).mend();
             primary.start();
         }
     };
@@ -155,6 +167,15 @@ enum Fault {
 
     Ending ending() {
         return ending;
+    }
+
+    /** Whether another node has to take over, and acts on what it has seen itself. */
+    boolean changesLeader() {
+        return EnumSet.of(
+                        PRIMARY_AND_LEADER_KILLED,
+                        PRIMARY_KILLED_WHILE_THE_LEADER_HANGS,
+                        LEADER_KILLED_DURING_THE_RECOVERY)
+                .contains(this);
     }
 
     abstract void strike(Scene scene, RandomGenerator random);

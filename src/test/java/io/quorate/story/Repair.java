@@ -1,44 +1,52 @@
 package io.quorate.story;
 
 import io.quorate.cluster.ClusterNode;
-import io.quorate.model.InstanceKey;
-import io.quorate.model.gtid.GtidSet;
-import io.quorate.sandbox.Lossless;
 import io.quorate.sandbox.SandboxServer;
+import java.util.List;
 import java.util.Optional;
 
-/** What an operator does when the night is over: everything runs again, and every server has its place. */
+/** What an operator does after an incident: starts everything again and makes every server a complete replica. */
 final class Repair {
 
     private final Scene scene;
+    private final RoundSetup setup;
     private final SandboxServer primary;
     private final boolean rejoinsItself;
 
-    private Repair(Scene scene, SandboxServer primary, boolean rejoinsItself) {
+    /**
+     * @param primary the server that takes writes now
+     * @param rejoinsItself whether the nodes rejoin a server without errant transactions automatically
+     */
+    Repair(Scene scene, RoundSetup setup, SandboxServer primary, boolean rejoinsItself) {
         this.scene = scene;
+        this.setup = setup;
         this.primary = primary;
         this.rejoinsItself = rejoinsItself;
     }
 
-    /**
-     * Returns when every node sees this primary and all others as its replicas.
-     *
-     * @param primary who takes writes now
-     * @param rejoinsItself whether nobody has to place a server that has no transactions of its own
-     */
-    static void below(SandboxServer primary, Scene scene, boolean rejoinsItself) {
-        new Repair(scene, primary, rejoinsItself).run();
+    /** Brings all processes and links back, and waits until the nodes have fenced every former primary. */
+    void revive() {
+        scene.watchers().group().nodes().forEach(Repair::revive);
+        scene.servers().forEach(server -> Scene.link(server).mend());
+        scene.struck().forEach(Repair::revive);
+        others().forEach(server -> Scene.await(server + " is fenced", server::isSeenReadOnly));
+        scene.watchers().group().awaitHealthy();
     }
 
-    private void run() {
-        scene.watchers().group().nodes().forEach(Repair::revive);
-        scene.watchers().group().awaitHealthy();
-        scene.servers().forEach(Repair::revive);
+    /** Returns when the leader sees all other servers as replicas of the primary. */
+    void restoreTopology() {
         scene.watchers().command("ack-all-recoveries?comment=repaired");
-        scene.servers().stream().filter(server -> server != primary).forEach(this::place);
-        waitForAcknowledgements(primary);
-        scene.servers().forEach(server -> scene.watchers().command("end-downtime/" + path(server.key())));
+        scene.probeAll();
+        others().forEach(this::place);
+        scene.servers().forEach(server -> scene.watchers().command("end-downtime/" + Watchers.path(server.key())));
         scene.settle(primary);
+        setup.filtered()
+                .ifPresent(server ->
+                        scene.watchers().command("untag/" + Watchers.path(server.key()) + "?tag=incomplete-data"));
+    }
+
+    private List<SandboxServer> others() {
+        return scene.servers().stream().filter(server -> server != primary).toList();
     }
 
     private static void revive(ClusterNode node) {
@@ -50,7 +58,6 @@ final class Repair {
     }
 
     private static void revive(SandboxServer server) {
-        Scene.link(server).mend();
         if (server.isRunning()) {
             server.resume();
         } else {
@@ -58,59 +65,37 @@ final class Repair {
         }
     }
 
-    /** One that restarted, or was promoted while too few could give any, does without. */
-    private static void waitForAcknowledgements(SandboxServer server) {
-        boolean isSemiSync = server.queryOne(
-                        "SELECT 1 FROM information_schema.plugins WHERE plugin_name = 'rpl_semi_sync_source'")
-                .isPresent();
-        if (isSemiSync) {
-            Lossless.await(server, true);
-        }
-    }
-
     private void place(SandboxServer server) {
-        Optional<InstanceKey> source = server.replication().source();
-        if (source.equals(Optional.of(primary.key()))) {
-            startIfStopped(server);
-            return;
-        }
-        awaitClosed(server);
-        String servers = path(server.key()) + "/" + path(primary.key());
-        if (hasOwnTransactions(server)) {
-            Optional<String> refusal = refusal("rejoin/" + servers);
-            if (refusal.isEmpty()) {
-                throw new AssertionError(server + " was let in below " + primary + " with transactions of its own");
+        String servers = Watchers.path(server.key()) + "/" + Watchers.path(primary.key());
+        if (setup.isFiltered(server)) {
+            setup.setFilter(server, "");
+            rebuild(server);
+        } else if (!Transactions.missingOn(primary, Transactions.of(server)).isEmpty()) {
+            Scene.require(
+                    follows(server) || refusal("rejoin/" + servers).isPresent(),
+                    server + " was rejoined below " + primary + " with errant transactions");
+            rebuild(server);
+        } else if (follows(server)) {
+            // A replica that hung while it was moved may have its new source and stopped threads.
+            if (!server.replication().isRunning()) {
+                scene.watchers().command("start-replica/" + Watchers.path(server.key()));
             }
-            Copy.of(scene, primary).onto(server, primary);
-            return;
-        }
-        if (rejoinsItself) {
-            scene.watchers()
-                    .group()
-                    .await(
-                            server + " rejoins by itself below " + primary,
-                            Scene.PATIENCE,
-                            () -> server.replication().source().equals(Optional.of(primary.key())));
-            return;
-        }
-        // A replica that was away while its source was replaced still follows that one, if it came back as well.
-        refusal("rejoin/" + servers)
-                .flatMap(rejoin -> refusal("relocate/" + servers).map(relocate -> rejoin + "; " + relocate))
-                .ifPresent(refusals -> {
-                    throw new AssertionError(refusals);
-                });
-    }
-
-    /** One that hung while it was moved may have got its new source, and nobody who starts it. */
-    private void startIfStopped(SandboxServer server) {
-        if (!server.replication().isRunning()) {
-            scene.watchers().command("start-replica/" + path(server.key()));
+        } else if (rejoinsItself) {
+            Scene.await(server + " rejoins automatically below " + primary, () -> follows(server));
+        } else {
+            // A replica that was away during the failover still follows the former primary.
+            refusal("rejoin/" + servers)
+                    .flatMap(rejoin -> refusal("relocate/" + servers).map(relocate -> rejoin + "; " + relocate))
+                    .ifPresent(refusals -> Scene.require(follows(server), refusals));
         }
     }
 
-    private boolean hasOwnTransactions(SandboxServer server) {
-        GtidSet has = GtidSet.parse(server.replication().position());
-        return !GtidSet.parse(primary.replication().position()).contains(has);
+    private boolean follows(SandboxServer server) {
+        return server.replication().source().equals(Optional.of(primary.key()));
+    }
+
+    private void rebuild(SandboxServer server) {
+        Copy.of(primary).onto(server, primary, setup.link());
     }
 
     private Optional<String> refusal(String command) {
@@ -120,14 +105,5 @@ final class Repair {
         } catch (Watchers.Refused refused) {
             return Optional.of(String.valueOf(refused.getMessage()));
         }
-    }
-
-    /** Whoever was replaced and comes back is closed without being asked. */
-    private void awaitClosed(SandboxServer server) {
-        scene.watchers().group().await(server + " is closed for writes", Scene.PATIENCE, server::isSeenReadOnly);
-    }
-
-    private static String path(InstanceKey key) {
-        return key.host() + "/" + key.port();
     }
 }

@@ -1,6 +1,5 @@
 package io.quorate.story;
 
-import io.quorate.model.InstanceKey;
 import io.quorate.model.gtid.GtidSet;
 import io.quorate.sandbox.RollCall;
 import io.quorate.sandbox.Sandbox;
@@ -8,13 +7,18 @@ import io.quorate.sandbox.SandboxServer;
 import io.quorate.sandbox.SandboxTopology;
 import io.quorate.sandbox.ServerDistribution;
 import io.quorate.sandbox.StallableLink;
+import io.quorate.story.Application.Acknowledgement;
 import java.time.Duration;
 import java.util.HashMap;
-import java.util.HashSet;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.locks.LockSupport;
+import java.util.function.BooleanSupplier;
+import java.util.function.Supplier;
 
 /**
  * A primary with its replicas, all behind links, an application that writes, and a group that watches. Servers are
@@ -25,26 +29,33 @@ final class Scene implements AutoCloseable {
     /** Long enough for a busy machine; nothing here should take a tenth of it. */
     static final Duration PATIENCE = Duration.ofSeconds(60);
 
+    /** A replication account that requires TLS. */
+    static final String TLS_ACCOUNT = "repl_tls";
+
+    private static final Duration POLL = Duration.ofMillis(100);
     private static final GtidSet NOTHING = GtidSet.parse("");
 
     private final SandboxTopology servers;
     private final Application application;
     private final Watchers watchers;
     private final Set<SandboxServer> struck = new LinkedHashSet<>();
-    private final Set<SandboxServer> gone = new HashSet<>();
+    private final Set<SandboxServer> gone = ConcurrentHashMap.newKeySet();
     private SandboxServer primary;
-    private long wellSince = System.nanoTime();
+    private boolean isBehindProxies;
 
     /** What each server had received when another one was struck. */
     private final Map<SandboxServer, GtidSet> received = new HashMap<>();
 
-    private Scene(SandboxTopology servers, Map<String, String> settings) {
+    private Scene(SandboxTopology servers, Map<String, String> settings, Duration betweenRows) {
         this.servers = servers;
         this.primary = servers.primary();
         Application.prepare(primary);
+        primary.execute(
+                "CREATE USER " + TLS_ACCOUNT + " IDENTIFIED BY '" + TLS_ACCOUNT + "' REQUIRE SSL",
+                "GRANT REPLICATION SLAVE ON *.* TO " + TLS_ACCOUNT);
         servers.awaitCaughtUp(PATIENCE);
         this.watchers = new Watchers(List.of(servers.replicas().get(0).key()), settings);
-        this.application = Application.over(servers.servers());
+        this.application = Application.over(servers.servers(), betweenRows);
     }
 
     /**
@@ -59,7 +70,8 @@ final class Scene implements AutoCloseable {
             ServerDistribution distribution,
             int replicas,
             Map<String, String> settings,
-            List<String> options) {
+            List<String> options,
+            Duration betweenRows) {
         SandboxTopology servers = sandbox.topology(distribution)
                 .with("read-only=ON")
                 .with(options.toArray(String[]::new))
@@ -67,8 +79,13 @@ final class Scene implements AutoCloseable {
                 .replicas(replicas)
                 .start();
         servers.primary().execute("SET GLOBAL read_only = OFF");
-        Scene scene = new Scene(servers, settings);
-        scene.awaitAllWell();
+        Scene scene = new Scene(servers, settings, betweenRows);
+        try {
+            scene.awaitAllWell();
+        } catch (AssertionError e) {
+            scene.close();
+            throw e;
+        }
         return scene;
     }
 
@@ -81,20 +98,8 @@ final class Scene implements AutoCloseable {
         return primary;
     }
 
-    /** Since when nothing has happened to anybody, as {@link System#nanoTime()}. */
-    long wellSince() {
-        return wellSince;
-    }
-
     List<SandboxServer> replicas() {
         return servers().stream().filter(server -> server != primary).toList();
-    }
-
-    SandboxServer server(InstanceKey key) {
-        return servers().stream()
-                .filter(server -> server.key().equals(key))
-                .findFirst()
-                .orElseThrow();
     }
 
     Application application() {
@@ -107,8 +112,16 @@ final class Scene implements AutoCloseable {
 
     // ---- what happens to servers
 
+    /** See {@link Circumstance#PROXY}. */
+    void setBehindProxies(boolean isSo) {
+        isBehindProxies = isSo;
+    }
+
     void kill(SandboxServer server) {
         server.kill();
+        if (!isBehindProxies) {
+            link(server).cut();
+        }
         noteStruck(server);
     }
 
@@ -154,28 +167,69 @@ final class Scene implements AutoCloseable {
         return servers().stream().filter(server -> !gone.contains(server)).toList();
     }
 
-    /** What servers that can still be reached had received when others were struck. */
-    GtidSet received() {
-        return reachable().stream()
-                .map(server -> received.getOrDefault(server, NOTHING))
-                .reduce(NOTHING, GtidSet::union);
+    /** What this server had received when the last other one was struck. */
+    GtidSet received(SandboxServer server) {
+        return received.getOrDefault(server, NOTHING);
     }
 
-    // ---- how it goes on
+    // ---- waiting
+
+    static void require(boolean isSo, String otherwise) {
+        if (!isSo) {
+            throw new AssertionError(otherwise);
+        }
+    }
+
+    static void await(String what, BooleanSupplier condition) {
+        require(eventually(condition), "timed out after " + PATIENCE.toSeconds() + " s waiting until " + what);
+    }
+
+    static boolean eventually(BooleanSupplier condition) {
+        long deadline = System.nanoTime() + PATIENCE.toNanos();
+        while (!condition.getAsBoolean()) {
+            if (System.nanoTime() - deadline > 0) {
+                return false;
+            }
+            sleep(POLL);
+        }
+        return true;
+    }
+
+    static void sleep(Duration length) {
+        long end = System.nanoTime() + length.toNanos();
+        for (long left = length.toNanos(); left > 0; left = end - System.nanoTime()) {
+            LockSupport.parkNanos(left);
+        }
+    }
+
+    /** The first row that is sent from now on and that this server acknowledges. */
+    Acknowledgement awaitWrite(SandboxServer server) {
+        long now = System.nanoTime();
+        Supplier<Optional<Acknowledgement>> next = () -> application.since(now).stream()
+                .filter(row -> row.by() == server && row.sentAt() - now > 0)
+                .findFirst();
+        await(server + " commits a row", () -> next.get().isPresent());
+        return next.get().orElseThrow();
+    }
+
+    /** Has the leader probe every server now, which saves waiting for its next poll. */
+    void probeAll() {
+        servers().forEach(server -> await("the leader can probe " + server, () -> watchers.probe(server.key())));
+    }
 
     void awaitAllWell() {
-        watchers.group()
-                .await(
-                        "every node sees " + primary + " with all its replicas",
-                        PATIENCE,
-                        () -> watchers.allSee(primary.key(), replicas().size()));
+        await(
+                "every node sees " + primary + " with all its replicas",
+                () -> watchers.allSee(primary.key(), replicas().size()));
     }
 
     /** All is repaired, and this server has the role now. */
     void settle(SandboxServer newPrimary) {
         primary = newPrimary;
-        awaitAllWell();
-        wellSince = System.nanoTime();
+        await("the leader sees " + primary + " with all its replicas", () -> {
+            probeAll();
+            return watchers.leaderSees(primary.key(), replicas().size());
+        });
         struck.clear();
         gone.clear();
         received.clear();

@@ -1,286 +1,166 @@
 package io.quorate.story;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import io.quorate.model.gtid.GtidSet;
 import io.quorate.sandbox.Lossless;
-import io.quorate.sandbox.RollCall;
 import io.quorate.sandbox.Sandbox;
-import io.quorate.sandbox.SandboxServer;
 import io.quorate.sandbox.ServerDistribution;
-import io.quorate.story.Application.Acknowledgement;
 import java.time.Duration;
+import java.util.ArrayDeque;
 import java.util.ArrayList;
-import java.util.Collections;
+import java.util.Deque;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
-import java.util.Random;
 import java.util.Set;
-import java.util.concurrent.locks.LockSupport;
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
-import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 
 /**
- * Random failures in a row. After each: one server takes writes and all others that can be reached follow it; whatever one
- * of them had received is there; nobody was replaced who was well; no recovery hangs. Then everything is repaired, and
- * the next one comes.
- *
- * <p>A round is decided by the seed and its number alone, as far as a real machine allows.
+ * Random failures in a row, on the same servers and nodes. {@link RoundPlan} draws each round from the seed and its
+ * number; {@link SoakRound} plays and checks it.
  */
 public final class Soak {
 
-    /** How long a cluster in which nothing is to be replaced is watched: ten times what a verdict takes. */
-    private static final Duration WATCHED = Duration.ofSeconds(2);
+    private static final Duration BETWEEN_ROWS = Duration.ofMillis(20);
+    private static final Duration BETWEEN_MEASURED_ROWS = Duration.ofMillis(5);
 
-    private static final int REPLICAS = 4;
-
-    /** Keeps the random numbers of neighbouring rounds apart. */
-    private static final long PRIME = 1_000_003;
-
-    /** Two replicas acknowledge each row, so that the death of the primary and of one replica loses none. */
-    private static final String TWO_ACKNOWLEDGE = "loose-rpl_semi_sync_source_wait_for_replica_count=2";
-
-    private final Scene scene;
-    private final long seed;
-    private final Set<Extra> extras;
-
-    private Soak(Scene scene, long seed, Set<Extra> extras) {
-        this.scene = scene;
-        this.seed = seed;
-        this.extras = extras;
-    }
+    private Soak() {}
 
     /**
      * What to play.
      *
      * @param first number of the first round, from 1: a failure is repeated by its seed and number
-     * @param limit no further round begins after this time
+     * @param limit no further round begins after this time, and the soak fails
      */
     public record Programme(
-            ServerDistribution distribution, Set<Extra> extras, long seed, int first, int count, Duration limit) {}
+            ServerDistribution distribution, Set<Extra> extras, long seed, int first, int count, Duration limit) {
 
-    /** What is not so by default. */
+        List<RoundPlan> rounds() {
+            return IntStream.range(first, first + count)
+                    .mapToObj(number -> RoundPlan.draw(seed, number, distribution, extras.contains(Extra.SEMI_SYNC)))
+                    .toList();
+        }
+    }
+
+    /** Options that are off by default. */
     public enum Extra {
-        /** Rows are acknowledged only once replicas have them; the sandbox has the plugins for {@code MYSQL_9} alone. */
+        /** Every round uses lossless semi-sync. */
         SEMI_SYNC,
-        /** Servers that were replaced or lost get their place again without an operator ({@code AutomaticRejoin}). */
-        REJOIN
+        /** Replaced and lost servers rejoin without an operator ({@code AutomaticRejoin}). */
+        REJOIN,
+        /** After a failed round, the soak continues on new servers and nodes, and fails at the end. */
+        KEEP_GOING
     }
 
     /**
-     * Opens a scene and plays.
+     * The result of a round that passed.
      *
-     * @param witness is told of each round when it is over
+     * @param outage the application's longest time without an acknowledged row
+     * @param lost acknowledged rows that no reachable replica had received
+     * @param beforeFencing rows that a replaced primary without lossless semi-sync acknowledged between waking and being fenced
+     * @param isReplaced whether another server is the primary now
+     * @param length of the whole round, with setup and repair
      */
-    public static void play(Sandbox sandbox, Programme programme, Consumer<Round> witness) {
-        try (Scene scene = open(sandbox, programme)) {
-            Soak soak = new Soak(scene, programme.seed(), programme.extras());
-            long end = System.nanoTime() + programme.limit().toNanos();
-            int after = programme.first() + programme.count();
-            for (int number = programme.first(); number < after && System.nanoTime() < end; number++) {
-                witness.accept(soak.play(number));
+    public record Round(
+            int number,
+            String fault,
+            String circumstances,
+            Duration outage,
+            int lost,
+            int beforeFencing,
+            boolean isReplaced,
+            Duration length) {}
+
+    /**
+     * Plays all rounds.
+     *
+     * @param passed is told of each round that passed
+     * @param failed is told of each round that failed, with its timeline, if the soak keeps going
+     * @throws AssertionError unless all requested rounds were played and passed
+     */
+    public static void play(Sandbox sandbox, Programme programme, Consumer<Round> passed, Consumer<String> failed) {
+        if (programme.extras().contains(Extra.SEMI_SYNC) && !Lossless.isAvailable(programme.distribution())) {
+            throw new IllegalArgumentException(
+                    programme.distribution() + " has no semi-sync plugin here; use MYSQL_8_4");
+        }
+        long end = System.nanoTime() + programme.limit().toNanos();
+        Deque<RoundPlan> left = new ArrayDeque<>(programme.rounds());
+        BooleanSupplier hasNext = () -> !left.isEmpty() && System.nanoTime() - end < 0;
+        List<Integer> failures = new ArrayList<>();
+        while (hasNext.getAsBoolean()) {
+            try (ServerCertificate certificate = new ServerCertificate();
+                    Scene scene = open(sandbox, programme, certificate)) {
+                boolean isUsable = true;
+                while (isUsable && hasNext.getAsBoolean()) {
+                    RoundPlan plan = left.remove();
+                    SoakRound round =
+                            new SoakRound(scene, plan, programme.extras().contains(Extra.REJOIN));
+                    try {
+                        passed.accept(round.play());
+                    } catch (AssertionError e) {
+                        failures.add(plan.number());
+                        failed.accept(reportOrThrow(programme, plan, e));
+                    }
+                    isUsable = round.isRepaired();
+                }
             }
         }
+        Scene.require(
+                left.isEmpty() && failures.isEmpty(),
+                "%d of %d rounds passed; failed: %s; not played within %s: %d"
+                        .formatted(
+                                programme.count() - left.size() - failures.size(),
+                                programme.count(),
+                                failures,
+                                programme.limit(),
+                                left.size()));
     }
 
-    private static Scene open(Sandbox sandbox, Programme programme) {
-        boolean isSemiSync = programme.extras().contains(Extra.SEMI_SYNC);
+    private static String reportOrThrow(Programme programme, RoundPlan plan, AssertionError failure) {
+        String report = "FAILED round %d of seed %d on %s: %s"
+                .formatted(
+                        plan.number(),
+                        programme.seed(),
+                        programme.distribution().name(),
+                        failure.getMessage());
+        if (!programme.extras().contains(Extra.KEEP_GOING)) {
+            throw new AssertionError(report, failure);
+        }
+        return report;
+    }
+
+    private static Scene open(Sandbox sandbox, Programme programme, ServerCertificate certificate) {
+        ServerDistribution distribution = programme.distribution();
         List<String> options = new ArrayList<>();
-        if (isSemiSync) {
-            options.addAll(List.of(Lossless.options(programme.distribution())));
-            options.add(TWO_ACKNOWLEDGE);
+        if (distribution.isMariaDb()) {
+            options.addAll(certificate.issue());
         }
-        Map<String, String> settings =
-                programme.extras().contains(Extra.REJOIN) ? Map.of("AutomaticRejoin", "\"attach\"") : Map.of();
-        Scene scene = Scene.open(sandbox, programme.distribution(), REPLICAS, settings, options);
-        if (isSemiSync) {
-            Lossless.await(scene.primary(), true);
+        if (Lossless.isAvailable(distribution)) {
+            options.addAll(List.of(Lossless.options(distribution)));
         }
-        return scene;
+        Map<String, String> settings = new HashMap<>(credentials(distribution));
+        if (programme.extras().contains(Extra.REJOIN)) {
+            settings.put("AutomaticRejoin", "\"attach\"");
+        }
+        return Scene.open(sandbox, distribution, RoundPlan.REPLICAS, settings, options, BETWEEN_ROWS);
+    }
+
+    /** MariaDB does not expose the replication password, which a rejoin needs. */
+    private static Map<String, String> credentials(ServerDistribution distribution) {
+        return distribution.isMariaDb()
+                ? Map.of("ReplicationCredentialsQuery", "\"SELECT 'repl' AS user, 'repl' AS password\"")
+                : Map.of();
     }
 
     /** The death of a primary with three replicas, again and again: for measuring. */
     public static void killPrimaries(
-            Sandbox sandbox, ServerDistribution distribution, int count, Consumer<Round> witness) {
-        try (Scene scene = Scene.open(sandbox, distribution, 3, Map.of(), List.of())) {
-            Soak soak = new Soak(scene, 0, Set.of());
+            Sandbox sandbox, ServerDistribution distribution, int count, Consumer<Round> passed) {
+        try (Scene scene =
+                Scene.open(sandbox, distribution, 3, credentials(distribution), List.of(), BETWEEN_MEASURED_ROWS)) {
             for (int number = 1; number <= count; number++) {
-                witness.accept(soak.play(number, Fault.PRIMARY_KILLED));
+                scene.awaitAllWell();
+                passed.accept(new SoakRound(scene, RoundPlan.plain(number, Fault.PRIMARY_KILLED), false).play());
             }
-        }
-    }
-
-    /**
-     * What a round came to.
-     *
-     * @param outage the application's longest time without an acknowledged row
-     * @param lost acknowledged rows that no server that could be reached had received; with semi-sync replication there
-     *     are none
-     * @param isReplaced whether another server is the primary now
-     */
-    public record Round(int number, String fault, Duration outage, int lost, boolean isReplaced) {}
-
-    /**
-     * One failure and its repair.
-     *
-     * @throws AssertionError with the seed, the round and the timeline when something is not as it must be
-     */
-    Round play(int number) {
-        return play(number, fault(number));
-    }
-
-    private Round play(int number, Fault fault) {
-        Random random = new Random(seed + number * PRIME);
-        try {
-            return strike(number, fault, random);
-        } catch (RuntimeException | AssertionError e) {
-            throw new AssertionError(
-                    "%s in round %d of seed %d: %s%nThe application was refused: %s%n%s"
-                            .formatted(
-                                    fault,
-                                    number,
-                                    seed,
-                                    e.getMessage(),
-                                    scene.application().refusals(),
-                                    scene.watchers().timeline()),
-                    e);
-        }
-    }
-
-    /** As cards are dealt: each failure comes once before any of them comes again. */
-    private Fault fault(int number) {
-        List<Fault> cards = new ArrayList<>(List.of(Fault.values()));
-        int deck = (number - 1) / cards.size();
-        Collections.shuffle(cards, new Random(seed - deck * PRIME));
-        return cards.get((number - 1) % cards.size());
-    }
-
-    private Round strike(int number, Fault fault, Random random) {
-        SandboxServer old = scene.primary();
-        long before = lastRecovery();
-        long well = scene.wellSince();
-        long began = System.nanoTime();
-        fault.strike(scene, random);
-        SandboxServer primary = awaitPrimary(fault, old, began);
-        awaitOrder(primary);
-        awaitEndOfRecoveries();
-        judgeRecoveries(before, old);
-        GtidSet missing =
-                scene.received().subtract(GtidSet.parse(primary.replication().position()));
-        require(missing.isEmpty(), primary + " lacks what a replica had received: " + missing.toLine());
-        Duration outage = scene.application().longestBreak(began);
-        Set<SandboxServer> struck = Set.copyOf(scene.struck());
-        Repair.below(primary, scene, extras.contains(Extra.REJOIN));
-        return new Round(number, fault.name(), outage, judgeRows(well, struck, primary), primary != old);
-    }
-
-    /** Who takes writes when the failure is over. */
-    private SandboxServer awaitPrimary(Fault fault, SandboxServer old, long began) {
-        if (fault.ending() == Fault.Ending.SUCCESSOR) {
-            scene.watchers().group().await("another server takes the application's rows", Scene.PATIENCE, () -> {
-                acknowledgeIfItsSuccessorWasStruck();
-                return successor(old, began).isPresent();
-            });
-            return successor(old, began).orElseThrow();
-        }
-        LockSupport.parkNanos(WATCHED.toNanos());
-        scene.watchers().group().await("no recovery runs", Scene.PATIENCE, this::areRecoveriesOver);
-        SandboxServer now = successor(old, began).orElse(old);
-        require(now == old || fault.ending() == Fault.Ending.EITHER, old + " was replaced by " + now);
-        if (now == old) {
-            scene.isBack(old);
-        }
-        return now;
-    }
-
-    /** Who was promoted a moment ago is not replaced at once, unless an operator has seen what happened. */
-    private void acknowledgeIfItsSuccessorWasStruck() {
-        List<JsonNode> recoveries = scene.watchers().recoveries();
-        if (recoveries.isEmpty()) {
-            return;
-        }
-        JsonNode last = recoveries.get(recoveries.size() - 1);
-        boolean isStruck = scene.struck().stream()
-                .anyMatch(server ->
-                        server.key().toString().equals(last.path("successor").asText()));
-        if (isStruck
-                && !last.path("endedAt").isNull()
-                && !last.path("isAcknowledged").asBoolean()) {
-            scene.watchers().command("ack-all-recoveries?comment=its%20successor%20died,%20too");
-        }
-    }
-
-    private Optional<SandboxServer> successor(SandboxServer old, long began) {
-        return scene.reachable().stream()
-                .filter(server -> server != old && scene.application().isServedBy(server, began))
-                .findFirst();
-    }
-
-    private void awaitOrder(SandboxServer primary) {
-        List<SandboxServer> reachable = scene.reachable();
-        RollCall now = RollCall.settled(reachable, Scene.PATIENCE);
-        require(now.complaints().isEmpty(), String.join("; ", now.complaints()));
-        require(now.primary().equals(Optional.of(primary)), "not " + primary + " takes writes: " + now.describe());
-    }
-
-    private void awaitEndOfRecoveries() {
-        scene.watchers().group().await("all recoveries end", Scene.PATIENCE, this::areRecoveriesOver);
-    }
-
-    private boolean areRecoveriesOver() {
-        return scene.watchers()
-                .fleet()
-                .filter(fleet ->
-                        fleet.path("recoveries").findValues("endedAt").stream().noneMatch(JsonNode::isNull))
-                .isPresent();
-    }
-
-    private long lastRecovery() {
-        return scene.watchers().recoveries().stream()
-                .mapToLong(recovery -> recovery.path("id").asLong())
-                .max()
-                .orElse(0);
-    }
-
-    /** Only who was struck may have been recovered from, and only once with success. */
-    private void judgeRecoveries(long before, SandboxServer old) {
-        List<JsonNode> since = scene.watchers().recoveries().stream()
-                .filter(recovery -> recovery.path("id").asLong() > before)
-                .toList();
-        String needless = since.stream()
-                .map(recovery -> recovery.path("failed").asText())
-                .filter(failed -> scene.struck().stream()
-                        .noneMatch(server -> server.key().toString().equals(failed)))
-                .collect(Collectors.joining(", "));
-        require(needless.isEmpty(), "recovered though it was well: " + needless);
-        long replaced = since.stream()
-                .filter(recovery -> recovery.path("isSuccessful").asBoolean()
-                        && recovery.path("failed").asText().equals(old.key().toString()))
-                .count();
-        require(replaced <= 1, old + " was replaced " + replaced + " times");
-    }
-
-    /**
-     * Whatever the present primary acknowledged is on all servers; of what a server acknowledged that was struck, only rows
-     * that no other server had received may be missing.
-     */
-    private int judgeRows(long since, Set<SandboxServer> struck, SandboxServer primary) {
-        List<Acknowledgement> rows = scene.application().since(since);
-        List<Acknowledgement> missing = Application.missing(rows, primary);
-        String unexplained = missing.stream()
-                .filter(row -> row.by() == primary || !struck.contains(row.by()))
-                .map(row -> row.row() + " by " + row.by())
-                .collect(Collectors.joining(", "));
-        require(unexplained.isEmpty(), primary + " lacks acknowledged rows: " + unexplained);
-        require(
-                !extras.contains(Extra.SEMI_SYNC) || missing.isEmpty(),
-                missing.size() + " rows were lost in spite of semi-sync replication");
-        return missing.size();
-    }
-
-    private static void require(boolean isSo, String otherwise) {
-        if (!isSo) {
-            throw new AssertionError(otherwise);
         }
     }
 }

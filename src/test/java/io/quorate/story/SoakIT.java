@@ -10,31 +10,33 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
-import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.MethodSource;
 
-/**
- * Twenty random failures in a row, the same with each build unless {@code quorate.soak.seed} names others; {@code bin/bench
- * soak} plays more.
- */
+/** A short fixed set of rounds that includes every circumstance; {@code bin/bench soak} plays more. */
 class SoakIT {
 
-    private static final int ROUNDS = 20;
-
-    /** A very busy machine plays fewer. */
     private static final Duration LIMIT = Duration.ofMinutes(6);
 
-    @Test
-    void everyFailureIsRepairedAndNothingIsLostThatAServerHad() {
-        long seed = Long.getLong("quorate.soak.seed", 1);
-        System.out.println("[soak] seed " + seed);
+    static List<Programme> programmes() {
+        return List.of(
+                new Programme(ServerDistribution.MYSQL_8_0, Set.of(), 10_700, 1, 3, LIMIT),
+                new Programme(ServerDistribution.MYSQL_8_4, Set.of(), 3447, 1, 2, LIMIT),
+                new Programme(ServerDistribution.MARIADB_11_4, Set.of(), 7733, 1, 3, LIMIT));
+    }
+
+    @ParameterizedTest
+    @MethodSource("programmes")
+    void everyRoundPassesItsChecks(Programme programme) {
         List<Round> rounds = new ArrayList<>();
         Soak.play(
-                TestServers.sandbox(ServerDistribution.MYSQL_8_0),
-                new Programme(ServerDistribution.MYSQL_8_0, Set.of(), seed, 1, ROUNDS, LIMIT),
+                TestServers.sandbox(programme.distribution()),
+                programme,
                 round -> {
                     System.out.println("[soak] " + round);
                     rounds.add(round);
-                });
-        assertThat(rounds).as("rounds within %s", LIMIT).isNotEmpty();
+                },
+                System.out::println);
+        assertThat(rounds).hasSize(programme.count());
     }
 }

@@ -27,6 +27,7 @@ final class Watchers implements AutoCloseable {
     private static final ObjectMapper JSON = new ObjectMapper();
     private static final Duration LONGEST_OPERATION = Duration.ofSeconds(60);
     private static final int SIZE = 3;
+    private static final int LOG_LINES = 40;
 
     private final Network network = new LoopbackNetwork(SIZE);
     private final NodeGroup group;
@@ -92,7 +93,11 @@ final class Watchers implements AutoCloseable {
 
     /** What this node shows on its page; empty when it does not answer. */
     private static Optional<JsonNode> fleet(ClusterNode node) {
-        return node.get("/api/v2/fleet").filter(PlainHttp.Answer::isOk).map(answer -> {
+        return read(node, "v2/fleet");
+    }
+
+    private static Optional<JsonNode> read(ClusterNode node, String path) {
+        return node.get("/api/" + path).filter(PlainHttp.Answer::isOk).map(answer -> {
             try {
                 return JSON.readTree(answer.body());
             } catch (IOException e) {
@@ -112,6 +117,31 @@ final class Watchers implements AutoCloseable {
                 .allMatch(node -> fleet(node)
                         .filter(seen -> isWell(seen, primary, replicas))
                         .isPresent());
+    }
+
+    /** The same of the leader alone. */
+    boolean leaderSees(InstanceKey primary, int replicas) {
+        return fleet().filter(seen -> isWell(seen, primary, replicas)).isPresent();
+    }
+
+    /** Has the leader probe a server; false if that fails. */
+    boolean probe(InstanceKey server) {
+        try {
+            command("refresh/" + path(server));
+            return true;
+        } catch (Refused failed) {
+            return false;
+        }
+    }
+
+    /** The leader's answer for the cluster of this server; empty when it gives none. */
+    Optional<Prediction> readiness(InstanceKey server) {
+        return read(group.leader(), "v2/clusters/" + server + "/readiness")
+                .map(answer -> new Prediction(answer.path("summary")));
+    }
+
+    static String path(InstanceKey key) {
+        return key.host() + "/" + key.port();
     }
 
     private static boolean isWell(JsonNode fleet, InstanceKey primary, int replicas) {
@@ -144,9 +174,25 @@ final class Watchers implements AutoCloseable {
         return all;
     }
 
-    /** Each recovery with its steps and their milliseconds, and the last words of each node. */
-    String timeline() {
-        return recoveries().stream().map(Watchers::tell).collect(Collectors.joining("\n")) + "\n" + group.ends();
+    /** The recoveries after this one with their steps, the diagnoses, and the last words of each node. */
+    String timeline(long afterRecovery) {
+        return recoveries().stream()
+                        .filter(recovery -> recovery.path("id").asLong() > afterRecovery)
+                        .map(Watchers::tell)
+                        .collect(Collectors.joining("\n"))
+                + "\ndiagnoses: "
+                + fleet().map(seen -> seen.findValues("diagnoses")).orElse(List.of()) + "\n"
+                + group.nodes().stream().map(Watchers::logTail).collect(Collectors.joining("\n"));
+    }
+
+    /** Without the steps of recoveries, which the timeline already has. */
+    private static String logTail(ClusterNode node) {
+        List<String> lines = node.said()
+                .lines()
+                .filter(line -> !line.contains("INFO  StepJournal"))
+                .toList();
+        return "--- " + node + ", " + node.state() + "\n"
+                + String.join("\n", lines.subList(Math.max(0, lines.size() - LOG_LINES), lines.size()));
     }
 
     private static String tell(JsonNode recovery) {

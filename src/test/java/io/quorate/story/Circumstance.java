@@ -1,0 +1,63 @@
+package io.quorate.story;
+
+import io.quorate.sandbox.Lossless;
+import io.quorate.sandbox.ServerDistribution;
+import java.util.Set;
+
+/** A condition of production servers that a round may draw. {@link RoundSetup} applies it. */
+enum Circumstance {
+    /** One replica ignores the application's table, and does not acknowledge semi-sync. */
+    FILTER(25),
+    /** One replica holds {@code FLUSH TABLES WITH READ LOCK}. */
+    READ_LOCK(15),
+    /** One replica holds {@code LOCK INSTANCE FOR BACKUP}, or {@code BACKUP STAGE BLOCK_DDL} on MariaDB. */
+    BACKUP_LOCK(18),
+    /** One replica has logged a {@code FLUSH PRIVILEGES} of its own. */
+    ERRANT_GTID(25),
+    LOSSLESS_SEMI_SYNC(45),
+    TWO_ACKNOWLEDGEMENTS(50),
+    /** Falls back to asynchronous replication after the stock ten seconds. */
+    SEMI_SYNC_WITH_TIMEOUT(25),
+    /** The replication account requires TLS. */
+    TLS(30),
+    NAMED_CHANNEL(30),
+    RESTARTED_REPLICA(10),
+    /** The primary was restarted within a downtime, and its replicas have reconnected. */
+    RESTARTED_PRIMARY(8),
+    /** The same, but the replicas still wait out their retry interval and show the old error. */
+    STALE_IO_ERRORS(40),
+    /** The primary's network stalled for 0.7 s just before. */
+    RECENT_STALL(20),
+    DISTANT_PRIMARY(12),
+    DISTANT_REPLICA(15),
+    /** The port of a dead server accepts and closes connections, as a proxy does, instead of refusing them. */
+    PROXY(25);
+
+    private final int percent;
+
+    Circumstance(int percent) {
+        this.percent = percent;
+    }
+
+    /** How often it is drawn where it fits. */
+    int percent() {
+        return percent;
+    }
+
+    /** Excludes contradictions, and combinations in which too few replicas would be left to acknowledge a commit. */
+    boolean fits(Set<Circumstance> drawn, Fault fault, ServerDistribution distribution) {
+        boolean isLossless = drawn.contains(LOSSLESS_SEMI_SYNC);
+        return switch (this) {
+            case BACKUP_LOCK -> !drawn.contains(READ_LOCK);
+            case LOSSLESS_SEMI_SYNC -> Lossless.isAvailable(distribution);
+            case TWO_ACKNOWLEDGEMENTS -> isLossless && !distribution.isMariaDb() && !drawn.contains(FILTER);
+            case SEMI_SYNC_WITH_TIMEOUT -> Lossless.isAvailable(distribution) && !isLossless;
+            case STALE_IO_ERRORS ->
+                (fault == Fault.PRIMARY_OUT_OF_OUR_SIGHT || fault == Fault.PRIMARY_STALLS_BRIEFLY)
+                        && !isLossless
+                        && !drawn.contains(SEMI_SYNC_WITH_TIMEOUT)
+                        && !drawn.contains(RESTARTED_PRIMARY);
+            default -> true;
+        };
+    }
+}

@@ -1,0 +1,65 @@
+package io.quorate.story;
+
+import static io.quorate.story.Scene.require;
+
+import io.quorate.sandbox.SandboxServer;
+import io.quorate.sandbox.SandboxTopology;
+import io.quorate.story.Application.Acknowledgement;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+
+/** Checks of table contents and of what the application was told. */
+final class DataChecks {
+
+    private static final int SHOWN = 10;
+
+    private DataChecks() {}
+
+    /** Once they have caught up, the replicas have exactly the primary's rows. */
+    static void requireEqualTables(Scene scene, SandboxServer primary, List<SandboxServer> replicas) {
+        long last = scene.awaitWrite(primary).row();
+        Set<Long> expected = Application.rows(primary).headSet(last);
+        for (SandboxServer replica : replicas) {
+            SandboxTopology.awaitCaughtUp(replica, primary, Scene.PATIENCE.dividedBy(2));
+            Set<Long> found = Application.rows(replica).headSet(last);
+            require(
+                    found.equals(expected),
+                    "tables differ: only %s has rows %s, only %s has rows %s"
+                            .formatted(primary, difference(expected, found), replica, difference(found, expected)));
+        }
+    }
+
+    private static List<Long> difference(Set<Long> some, Set<Long> others) {
+        return some.stream().filter(row -> !others.contains(row)).limit(SHOWN).toList();
+    }
+
+    /**
+     * Rows that were sent to a server, and acknowledged by it, after a later primary had acknowledged its first.
+     *
+     * @param rows in the order of their acknowledgement
+     */
+    static List<Acknowledgement> byReplacedPrimaries(List<Acknowledgement> rows) {
+        Map<SandboxServer, Long> firstAt = new HashMap<>();
+        List<Acknowledgement> found = new ArrayList<>();
+        for (Acknowledgement row : rows) {
+            long own = firstAt.computeIfAbsent(row.by(), server -> row.at());
+            if (firstAt.values().stream().anyMatch(other -> other - own > 0 && row.sentAt() - other > 0)) {
+                found.add(row);
+            }
+        }
+        return found;
+    }
+
+    static void requireNone(List<Acknowledgement> rows, String what) {
+        require(
+                rows.isEmpty(),
+                rows.size() + " " + what + ": "
+                        + rows.stream()
+                                .limit(SHOWN)
+                                .map(row -> row.row() + " by " + row.by().key())
+                                .toList());
+    }
+}

@@ -1,0 +1,47 @@
+package io.quorate.story;
+
+import io.quorate.cluster.Certificates;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.stream.Stream;
+
+/** A TLS certificate for MariaDB servers, deleted on close. MySQL has its own in the data directory. */
+final class ServerCertificate implements AutoCloseable {
+
+    private final List<Path> folders = new ArrayList<>();
+
+    /** Creates the files and returns the server options that use them. */
+    List<String> issue() {
+        try {
+            Path folder = Files.createTempDirectory("quorate-tls");
+            folders.add(folder);
+            Certificates certificates = new Certificates(folder);
+            certificates.authority("ca");
+            Certificates.Issued issued = certificates.certificate("ca", "server", "IP:127.0.0.1");
+            return List.of("ssl=ON", "ssl-cert=" + issued.chain(), "ssl-key=" + issued.key());
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+            throw new IllegalStateException("Interrupted while creating a certificate", e);
+        }
+    }
+
+    @Override
+    public void close() {
+        for (Path folder : folders) {
+            try (Stream<Path> files = Files.list(folder)) {
+                for (Path file : files.toList()) {
+                    Files.delete(file);
+                }
+                Files.delete(folder);
+            } catch (IOException e) {
+                throw new UncheckedIOException(e);
+            }
+        }
+    }
+}

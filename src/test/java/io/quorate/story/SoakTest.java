@@ -1,0 +1,57 @@
+package io.quorate.story;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.quorate.sandbox.ServerDistribution;
+import io.quorate.sandbox.TestServers;
+import io.quorate.story.Soak.Programme;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.Set;
+import org.junit.jupiter.api.Test;
+
+class SoakTest {
+
+    private static Programme programme(long seed, int first, int count) {
+        return new Programme(ServerDistribution.MYSQL_8_4, Set.of(), seed, first, count, Duration.ZERO);
+    }
+
+    @Test
+    void aRoundDependsOnlyOnItsSeedAndNumber() {
+        assertThat(programme(7, 31, 10).rounds())
+                .isEqualTo(programme(7, 1, 40).rounds().subList(30, 40))
+                .isNotEqualTo(programme(8, 31, 10).rounds());
+    }
+
+    @Test
+    void everyFaultComesOnceBeforeAnyRepeats() {
+        assertThat(programme(7, 1, Fault.values().length).rounds())
+                .extracting(RoundPlan::fault)
+                .containsExactlyInAnyOrder(Fault.values());
+    }
+
+    @Test
+    void theFixedSetIncludesEveryCircumstance() {
+        assertThat(SoakIT.programmes().stream()
+                        .flatMap(programme -> programme.rounds().stream())
+                        .flatMap(round -> round.circumstances().keySet().stream()))
+                .contains(Circumstance.values());
+    }
+
+    @Test
+    void aSoakThatRunsOutOfTimeFails() {
+        assertThatThrownBy(() -> Soak.play(TestServers.sandbox(), programme(7, 1, 3), round -> {}, failure -> {}))
+                .isInstanceOf(AssertionError.class)
+                .hasMessageContaining("0 of 3");
+    }
+
+    @Test
+    void everyFaultAndCircumstanceIsDocumented() throws IOException {
+        String page = Files.readString(Path.of("docs/soak.md"));
+        assertThat(Circumstance.values()).allSatisfy(which -> assertThat(page).contains("`" + which + "`"));
+        assertThat(Fault.values()).allSatisfy(which -> assertThat(page).contains("`" + which + "`"));
+    }
+}
