@@ -114,6 +114,12 @@ public final class AnalysisMemory {
         return new AnalysisMemory(startedAt, threads, frozen, Map.copyOf(next), standstills, turnedAway, sources);
     }
 
+    /** With a forced reconnect that has begun or ended. */
+    public AnalysisMemory after(ForcedReconnect reconnect) {
+        return new AnalysisMemory(
+                startedAt, threads, frozen, writes, standstills, turnedAway, sources.after(reconnect));
+    }
+
     private Map<InstanceKey, WriteFailures> writesIn(Topology topology) {
         if (writes.keySet().stream().allMatch(key -> topology.member(key).isPresent())) {
             return writes;
@@ -147,6 +153,10 @@ public final class AnalysisMemory {
     /** When this node's process began to probe. */
     public Instant startedAt() {
         return startedAt;
+    }
+
+    Optional<ThreadHistory> thread(InstanceKey replica) {
+        return Optional.ofNullable(threads.get(replica));
     }
 
     SourceHistory sources() {

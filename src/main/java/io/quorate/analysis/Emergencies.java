@@ -5,6 +5,7 @@ import io.quorate.model.ProbeFailure;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 
 /** Which {@link EmergencyAction}s a diagnosis asks for. */
 final class Emergencies {
@@ -75,6 +76,12 @@ final class Emergencies {
 
     private static List<EmergencyAction> lookAndRestart(Facts facts) {
         List<EmergencyAction> actions = look(facts);
+        if (facts.timing()
+                .filter(timing -> !facts.now().isBefore(timing.reconnectFrom()))
+                .isEmpty()) {
+            return actions;
+        }
+        retryOfUnconfirmed(facts).ifPresent(actions::add);
         List<InstanceKey> targets = facts.witnesses().stream()
                 .filter(Witness::canBeAskedToReconnect)
                 .map(Witness::key)
@@ -88,6 +95,31 @@ final class Emergencies {
                     facts.key() + " gives no answer, though replicas believe to be connected: it may hang"));
         }
         return actions;
+    }
+
+    /** Without it, the evidence would come with the replicas' own retry, up to a minute later. */
+    private static Optional<EmergencyAction> retryOfUnconfirmed(Facts facts) {
+        boolean isRefused = facts.failure()
+                .filter(f -> f.kind() == ProbeFailure.Kind.REFUSED)
+                .isPresent();
+        boolean isNeeded = facts.wasEverSeen()
+                && (looksHung(facts)
+                        || (isRefused
+                                && facts.witnesses().stream()
+                                        .map(Witness::testimony)
+                                        .noneMatch(t -> t.isContrary() || t.isUndecided())));
+        List<InstanceKey> targets = facts.witnesses().stream()
+                .filter(w -> w.testimony() == Testimony.UNCONFIRMED_ERROR && Witness.canRetryNow(w.replica()))
+                .map(Witness::key)
+                .toList();
+        return isNeeded && !targets.isEmpty()
+                ? Optional.of(new EmergencyAction(
+                        EmergencyAction.Kind.RESTART_REPLICA_IO_THREADS,
+                        targets,
+                        facts.key(),
+                        within(STEADY, facts.failingFor().dividedBy(2), RESTART_MOST),
+                        facts.key() + " does not answer, and the replica's connection error may be older than that"))
+                : Optional.empty();
     }
 
     /** No answer at all, more than once, for a while; and nobody has received anything from it meanwhile. */

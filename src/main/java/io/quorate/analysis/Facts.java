@@ -36,6 +36,7 @@ public final class Facts {
     private final ReplicaCounts replicas;
     private final boolean isPrimary;
     private final boolean isFrozen;
+    private final Optional<SourceFailure> timing;
     private final List<Witness> witnesses;
 
     private Facts(Member member, Topology topology, AnalysisSettings settings, AnalysisMemory memory, Instant now) {
@@ -48,12 +49,26 @@ public final class Facts {
         this.replicas = ReplicaCounts.of(member.key(), below, this::answers, settings.reasonableLag(), now);
         this.isPrimary = hasNoSource() && (groupName().isEmpty() || isGroupPrimary());
         this.isFrozen = memory.frozen().isFrozenFor(member, settings.lockedSemiSyncAfter());
+        this.timing = failingSince()
+                .map(since ->
+                        new SourceFailure(member.observation(), since, below, stallPolicy(topology), settings, memory));
         this.witnesses = isHealthy() ? List.of() : hear();
     }
 
     public static Facts of(
             Member member, Topology topology, AnalysisSettings settings, AnalysisMemory memory, Instant now) {
         return new Facts(member, topology, settings, memory, now);
+    }
+
+    private Optional<StallPolicy> stallPolicy(Topology topology) {
+        return subject() == Subject.PRIMARY || subject() == Subject.CO_PRIMARY
+                ? Optional.of(StallPolicy.of(topology, key(), settings, this::answers))
+                : Optional.empty();
+    }
+
+    /** Empty while it answers. */
+    Optional<SourceFailure> timing() {
+        return timing;
     }
 
     private boolean isHealthy() {
@@ -63,7 +78,7 @@ public final class Facts {
     private List<Witness> hear() {
         return below.stream()
                 .filter(this::isDirectReplica)
-                .map(replica -> Witness.of(replica, answers(replica), failingSince(), settings, memory))
+                .map(replica -> Witness.of(replica, answers(replica), timing, settings, memory))
                 .toList();
     }
 

@@ -54,7 +54,11 @@ public enum IoState {
     }
 
     private static boolean isOfOurSide(ReplicationError error) {
-        return error.number() == 2005 || error.number() == 2026;
+        return isUnknownHost(error) || error.number() == 2026;
+    }
+
+    static boolean isUnknownHost(ReplicationError error) {
+        return error.number() == 2005;
     }
 
     /** The old systems' test for "failing to connect": any error while connecting, with the SQL thread running. */

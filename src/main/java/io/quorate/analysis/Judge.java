@@ -13,8 +13,9 @@ import java.util.Optional;
  *
  * <ul>
  *   <li>The server's own failure must be real: it refused the connection, or two attempts in a row had no answer. A
- *       server that answers with an error is not dead, nor is one whose name does not resolve.
- *   <li>A replica must testify to it: by an observation younger than the failure, its I/O thread tried to reach the
+ *       server that answers with an error is not dead, nor is one whose address is unknown.
+ *   <li>A silent primary that could still acknowledge commits is waited for ({@link StallPolicy}).
+ *   <li>A replica must testify to it: since the server was last known to be alive, its I/O thread tried to reach the
  *       server and could not ({@link Testimony}). A replica that somebody stopped is no witness.
  *   <li>No replica may contradict: none that was looked at since may have its I/O thread running.
  *   <li>Nobody may be undecided: a replica not looked at since, or in the middle of connecting, is waited for. That
@@ -59,6 +60,13 @@ final class Judge {
         if (isAnyoneUndecided(facts)) {
             return Actionability.notYet("Some replicas cannot say yet: " + tally(facts), soon(facts));
         }
+        SourceFailure timing = facts.timing().orElseThrow();
+        if (timing.mayBeStall()) {
+            return Actionability.notYet(
+                    "The primary may only be stalled; it is replaced after " + Confirmation.seconds(timing.stallDelay())
+                            + " of silence (PrimaryStallSeconds)",
+                    later(timing.lastAlive().plus(timing.stallDelay()), soon(facts)));
+        }
         int witnesses = wanted(facts).witnessesWanted(facts.answeringReplicas());
         if (facts.witnessCount() < witnesses) {
             return detectedWhenLasting(tooFewWitnesses(witnesses, facts), facts);
@@ -79,7 +87,12 @@ final class Judge {
         int attempts = facts.failedAttempts();
         return "It has failed " + (attempts == 1 ? "once" : attempts + " times in a row") + " for "
                 + Confirmation.seconds(facts.failingFor()) + ", and replicas testify to it: " + tally(facts)
-                + " (asked for: " + Confirmation.words(attemptsWanted(facts), patience(facts), witnesses) + ")";
+                + " (asked for: "
+                + Confirmation.words(
+                        attemptsWanted(facts),
+                        max(patience(facts), facts.timing().orElseThrow().stallDelay()),
+                        witnesses)
+                + ")";
     }
 
     /** Why nobody's word would be enough. */
@@ -93,6 +106,12 @@ final class Judge {
         }
         if (!failure.get().isUnreachable()) {
             return Optional.of("It is not known to be dead: " + failure.get().message());
+        }
+        if (facts.subject() == Subject.PRIMARY
+                && !facts.wasSeenByThisProcess()
+                && !facts.otherWriters().isEmpty()) {
+            return Optional.of(
+                    "It may have been replaced while this node was down; writable now: " + facts.otherWriters());
         }
         int contrary = facts.count(Testimony.CONNECTED) + facts.count(Testimony.RECEIVING);
         return contrary == 0 ? Optional.empty() : Optional.of("Replicas are connected to it: " + tally(facts));
@@ -133,12 +152,8 @@ final class Judge {
                         .orElse(false));
     }
 
-    /** A server that only an earlier run of this node has seen is given more time. */
     private static Duration patience(Facts facts) {
-        Duration window = wanted(facts).window();
-        return facts.wasSeenByThisProcess()
-                ? window
-                : max(window, facts.settings().unseenPatience());
+        return facts.timing().orElseThrow().window();
     }
 
     /** Hooks are not run for what may be over in a moment: it must last as long as the time between two full probes. */

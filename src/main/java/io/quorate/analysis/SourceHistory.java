@@ -1,14 +1,63 @@
 package io.quorate.analysis;
 
+import io.quorate.model.InstanceKey;
+import io.quorate.model.Member;
 import io.quorate.model.Topology;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.Optional;
 
-/** What successive probes tell about the servers that others replicate from. Immutable. */
-record SourceHistory(Writers writers, PrimaryIdentities identities) {
+/**
+ * What successive probes tell about the servers that others replicate from. Immutable.
+ *
+ * @param reconnects the latest forced reconnect of each replica, until the replica and its source are well again
+ */
+record SourceHistory(
+        Writers writers,
+        PrimaryIdentities identities,
+        Map<InstanceKey, Outages> outages,
+        Map<InstanceKey, ForcedReconnect> reconnects) {
 
-    static final SourceHistory NONE = new SourceHistory(Writers.NONE, PrimaryIdentities.NONE);
+    static final SourceHistory NONE = new SourceHistory(Writers.NONE, PrimaryIdentities.NONE, Map.of(), Map.of());
 
     SourceHistory after(Topology topology, ClusterContext context) {
+        Map<InstanceKey, Outages> failed = new HashMap<>();
+        for (Member member : topology.members()) {
+            Outages.after(outagesOf(member.key()), member.observation())
+                    .ifPresent(next -> failed.put(member.key(), next));
+        }
+        Map<InstanceKey, ForcedReconnect> open = new HashMap<>(reconnects);
+        open.values().removeIf(reconnect -> isObsolete(reconnect, topology));
         return new SourceHistory(
-                writers.after(topology, context.elsewhere()), identities.after(topology, context.storedIdentity()));
+                writers.after(topology, context.elsewhere()),
+                identities.after(topology, context.storedIdentity()),
+                failed,
+                open);
+    }
+
+    SourceHistory after(ForcedReconnect reconnect) {
+        Map<InstanceKey, ForcedReconnect> next = new HashMap<>(reconnects);
+        next.put(reconnect.replica(), reconnect);
+        return new SourceHistory(writers, identities, outages, next);
+    }
+
+    private static boolean isObsolete(ForcedReconnect reconnect, Topology topology) {
+        Optional<Member> source = topology.sourceOf(reconnect.replica())
+                .filter(member -> member.key().equals(reconnect.source()));
+        return source.isEmpty()
+                || (source.get().isLastCheckValid()
+                        && topology.member(reconnect.replica())
+                                .filter(Member::isReplicating)
+                                .flatMap(replica -> replica.observation().lastSeen())
+                                .filter(reconnect.ended()::isBefore)
+                                .isPresent());
+    }
+
+    Optional<Outages> outagesOf(InstanceKey source) {
+        return Optional.ofNullable(outages.get(source));
+    }
+
+    Optional<ForcedReconnect> reconnectOf(InstanceKey replica) {
+        return Optional.ofNullable(reconnects.get(replica));
     }
 }

@@ -21,6 +21,8 @@ public enum Testimony {
     CONNECTING(false, "connecting"),
     /** It was not looked at since the failure began. Undecided until it is. */
     STALE(false, "not looked at since"),
+    /** Its connection error may predate the failure or have another cause. No evidence until it has tried again. */
+    UNCONFIRMED_ERROR(false, "waiting to retry after an unconfirmed error"),
     /** Somebody stopped it. It says nothing about its source. */
     STOPPED(false, "stopped by somebody"),
     /** It does not fetch because of an error of another kind. It says nothing about whether its source lives. */

@@ -17,6 +17,7 @@ import java.util.Optional;
  * @param read how far the thread had read
  * @param advancedAfter the beginning of a probe after which it read something new; empty when none was seen to
  * @param advanceSeenAt the beginning of the probe that saw it
+ * @param error its current connection error
  */
 record ThreadHistory(
         InstanceKey source,
@@ -25,12 +26,20 @@ record ThreadHistory(
         Instant stateSince,
         BinlogCoordinates read,
         Optional<Instant> advancedAfter,
-        Instant advanceSeenAt) {
+        Instant advanceSeenAt,
+        Optional<ConnectionError> error) {
 
     static Optional<ThreadHistory> begin(Instance instance, Instant at) {
         return instance.channel()
                 .map(c -> new ThreadHistory(
-                        c.source(), at, IoState.of(c), at, c.readCoordinates(), Optional.empty(), Instant.MIN));
+                        c.source(),
+                        at,
+                        IoState.of(c),
+                        at,
+                        c.readCoordinates(),
+                        Optional.empty(),
+                        Instant.MIN,
+                        ConnectionError.of(c, Optional.empty(), at)));
     }
 
     /** With one more good probe; itself if that probe is the one it knows. */
@@ -51,6 +60,10 @@ record ThreadHistory(
                 now == state ? stateSince : at,
                 channel.get().readCoordinates(),
                 advanced ? Optional.of(observedAt) : advancedAfter,
-                advanced ? at : advanceSeenAt));
+                advanced ? at : advanceSeenAt,
+                // MySQL numbers its attempts in the message, so a changed message is a new attempt.
+                ConnectionError.of(channel.get(), Optional.of(observedAt), at)
+                        .map(latest -> error.filter(known -> known.error().equals(latest.error()))
+                                .orElse(latest))));
     }
 }

@@ -1,8 +1,10 @@
 package io.quorate.analysis;
 
+import io.quorate.model.Instance;
 import io.quorate.model.InstanceKey;
 import io.quorate.model.Member;
 import io.quorate.model.ReplicationChannel;
+import io.quorate.model.ThreadState;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Optional;
@@ -13,34 +15,42 @@ public record Witness(Member replica, Testimony testimony) {
     /** How long a replica that received something is believed to be still connected. */
     private static final Duration RECEIVED_LATELY = Duration.ofSeconds(2);
 
+    /** A forced reconnect that takes longer does not hold up the verdict. */
+    private static final Duration RECONNECT_AWAITED = Duration.ofSeconds(3);
+
     /**
      * @param isValid whether the replica answers
-     * @param failingSince since when its source fails; empty when it does not, then any observation of this process
+     * @param failure of its source; empty when that answers, then any observation of this process
      *     is young enough
      */
     static Witness of(
             Member replica,
             boolean isValid,
-            Optional<Instant> failingSince,
+            Optional<SourceFailure> failure,
             AnalysisSettings settings,
             AnalysisMemory memory) {
-        return new Witness(replica, testimony(replica, isValid, failingSince, settings, memory));
+        return new Witness(replica, testimony(replica, isValid, failure, settings, memory));
     }
 
     private static Testimony testimony(
             Member replica,
             boolean isValid,
-            Optional<Instant> failingSince,
+            Optional<SourceFailure> failure,
             AnalysisSettings settings,
             AnalysisMemory memory) {
         Optional<Instant> seen = replica.observation().lastSeen();
         if (!isValid || seen.isEmpty() || replica.instance().isEmpty()) {
             return Testimony.UNREACHABLE;
         }
-        Instant youngEnough =
-                failingSince.filter(since -> since.isAfter(memory.startedAt())).orElse(memory.startedAt());
+        Instant youngEnough = failure.map(SourceFailure::since)
+                .filter(since -> since.isAfter(memory.startedAt()))
+                .orElse(memory.startedAt());
         if (seen.get().isBefore(youngEnough)) {
             return Testimony.STALE;
+        }
+        Optional<Testimony> dated = failure.flatMap(current -> duringFailure(replica, seen.get(), current, memory));
+        if (dated.isPresent()) {
+            return dated.get();
         }
         return switch (IoState.of(replica.instance().get())) {
             case RUNNING ->
@@ -49,15 +59,45 @@ public record Witness(Member replica, Testimony testimony) {
                         : Testimony.CONNECTED;
             case LOST_CONNECTION -> Testimony.LOST_CONNECTION;
             case CONNECTING ->
-                isStuck(replica.key(), seen.get(), settings, memory) ? Testimony.CANNOT_CONNECT : Testimony.CONNECTING;
+                isStuck(replica.key(), seen.get(), failure, settings, memory)
+                        ? Testimony.CANNOT_CONNECT
+                        : Testimony.CONNECTING;
             case OTHER_ERROR -> Testimony.OTHER_ERROR;
             case STOPPED, NONE -> Testimony.STOPPED;
         };
     }
 
+    /** Empty when the state of the I/O thread decides. */
+    private static Optional<Testimony> duringFailure(
+            Member replica, Instant seen, SourceFailure failure, AnalysisMemory memory) {
+        Optional<ForcedReconnect> forced = memory.sources().reconnectOf(replica.key());
+        if (forced.filter(attempt -> attempt.result() == ForcedReconnect.Result.PENDING
+                        && seen.isBefore(attempt.began().plus(RECONNECT_AWAITED)))
+                .isPresent()) {
+            return Optional.of(Testimony.CONNECTING);
+        }
+        if (forced.filter(attempt -> seen.isBefore(attempt.ended())).isPresent()) {
+            return Optional.of(Testimony.STALE);
+        }
+        return replica.instance()
+                .flatMap(Instance::channel)
+                .filter(channel ->
+                        !channel.ioThread().isRunning() && channel.ioError().isLostConnection())
+                .map(channel -> failure.isConfirmedBy(replica.key(), channel)
+                        ? Testimony.LOST_CONNECTION
+                        : Testimony.UNCONFIRMED_ERROR);
+    }
+
     private static boolean isStuck(
-            InstanceKey replica, Instant seen, AnalysisSettings settings, AnalysisMemory memory) {
+            InstanceKey replica,
+            Instant seen,
+            Optional<SourceFailure> failure,
+            AnalysisSettings settings,
+            AnalysisMemory memory) {
         return memory.stateSince(replica)
+                .map(since -> failure.map(SourceFailure::lastAlive)
+                        .filter(since::isBefore)
+                        .orElse(since))
                 .map(since -> !since.plus(settings.reconnectPatience()).isAfter(seen))
                 .orElse(false);
     }
@@ -73,6 +113,17 @@ public record Witness(Member replica, Testimony testimony) {
                         .flatMap(i -> i.channel())
                         .map(this::losesNothing)
                         .orElse(false);
+    }
+
+    /** Whether the replica waits out its connect retry, and restarting its I/O thread keeps its relay logs. */
+    static boolean canRetryNow(Member replica) {
+        return replica.instance()
+                .flatMap(Instance::channel)
+                .filter(channel -> channel.ioThread() == ThreadState.CONNECTING
+                        && channel.ioError().isLostConnection())
+                .filter(channel -> channel.gtidMode() != ReplicationChannel.Positioning.MARIADB_GTID
+                        || channel.sqlThread().isRunning())
+                .isPresent();
     }
 
     /** MariaDB may drop relay logs when the thread starts anew with GTID; then all of them must be applied. */
@@ -94,6 +145,8 @@ public record Witness(Member replica, Testimony testimony) {
             case CONNECTED -> "its I/O thread runs: it believes to be connected to " + source;
             case CONNECTING -> "is connecting to " + source + " and has not failed yet: no evidence";
             case STALE -> "was not looked at since the failure began: no evidence";
+            case UNCONFIRMED_ERROR ->
+                "has an error that may not belong to this failure (" + ioError() + "): no evidence";
             case STOPPED -> "its I/O thread was stopped by somebody: no evidence";
             case OTHER_ERROR -> "does not fetch because of another error (" + ioError() + "): no evidence";
             case UNREACHABLE -> "does not answer: no evidence";

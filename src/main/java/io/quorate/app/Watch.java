@@ -49,6 +49,7 @@ import io.quorate.recovery.run.PendingReplicas;
 import io.quorate.recovery.run.Surroundings;
 import io.quorate.recovery.run.WorkInProgress;
 import io.quorate.supervision.Environment;
+import io.quorate.supervision.LastKnownTopology;
 import io.quorate.supervision.RejoinWatch;
 import io.quorate.supervision.ReturnWatch;
 import io.quorate.supervision.Supervisor;
@@ -221,10 +222,13 @@ final class Watch {
     }
 
     private ActorRef<Supervisors.Command> startSupervision(Surroundings surroundings) {
+        LastKnownTopology lastKnown = new LastKnownTopology(log, gateways::remember, gateways::restore);
+        log.onApplied(lastKnown::onApplied);
+        lastKnown.onApplied(log.state());
         ActorRef<Fleet.Command> fleet = context.spawn(
                 Fleet.create(
                         gateways,
-                        this::forward,
+                        seen -> forward(lastKnown.observe(seen)),
                         ToProbing.settings(configuration),
                         executor("quorate.probe-io"),
                         clock),

@@ -1,66 +1,98 @@
 package io.quorate.mysql;
 
 import java.sql.SQLException;
-import java.util.List;
-import java.util.Optional;
+import org.jspecify.annotations.Nullable;
 
 /**
- * A replica's limit for connecting to its source, {@code replica_net_timeout}; the old name works on every version.
- *
- * <p>A value of our own low figure may have been left by a node that died before it set it back. It counts as left behind
- * when it was set while the server ran, which only the server can tell; then the server's default takes its place, since
- * the former value is not known. One that stands in the server's option file is the operator's and stays.
+ * Lowers and restores a replica's limit for connecting to its source, {@code replica_net_timeout}; the old name works on
+ * every version. The original value is kept across connections until it is restored.
  */
 final class ConnectLimit {
 
     private static final String NAME = "slave_net_timeout";
 
-    /** MySQL 8.0 and later. Its name has changed; both go together. */
-    private static final String MYSQL_ORIGIN = """
-            SELECT VARIABLE_SOURCE FROM performance_schema.variables_info
+    /** MySQL 8.0 and later. The two names have a row each. */
+    private static final String SET_BY_THIS_ACCOUNT = """
+            SELECT SET_USER = SUBSTRING_INDEX(USER(), '@', 1) FROM performance_schema.variables_info
             WHERE VARIABLE_NAME IN ('slave_net_timeout', 'replica_net_timeout') AND VARIABLE_SOURCE = 'DYNAMIC'
+            ORDER BY SET_TIME DESC LIMIT 1
             """;
 
-    private static final String MARIADB_ORIGIN = """
-            SELECT GLOBAL_VALUE_ORIGIN FROM information_schema.SYSTEM_VARIABLES
-            WHERE VARIABLE_NAME = 'SLAVE_NET_TIMEOUT' AND GLOBAL_VALUE_ORIGIN = 'SQL'
-            """;
+    private static final long LOW_SECONDS = 5;
 
-    private final Line line;
+    private record Lowered(long from, long to) {}
 
-    ConnectLimit(Line line) {
-        this.line = line;
-    }
+    private volatile @Nullable Lowered lowered;
 
-    /** Whether nobody has lowered it, us included. */
-    static boolean isUsual(long seconds) {
-        return seconds > ServerGateway.WARY_CONNECT_SECONDS;
-    }
-
-    /** In seconds; empty when the server does not tell. */
-    Optional<Long> seconds() throws SQLException {
-        return Row.firstOf(line.ask("SELECT @@global." + NAME)).map(Long::valueOf);
-    }
-
-    /** @return false when our account may not */
-    boolean set(long seconds) throws SQLException {
-        return assign(Long.toString(seconds));
-    }
-
-    /** Undoes what somebody left who lowered it and did not come back; to be called when nobody can be at it any more. */
-    void restoreIfLeftLow() throws SQLException {
-        if (seconds().filter(value -> !isUsual(value)).isPresent() && wasSetAtRunTime()) {
-            assign("DEFAULT");
+    /**
+     * A value that is low already stays: an operator chose it, or another call lowered it and will restore it.
+     *
+     * @return false in that case, and when the account may not set it
+     */
+    boolean lower(Session session, long seconds) throws SQLException {
+        restore(session);
+        long original = seconds(session);
+        if (original <= Math.max(seconds, LOW_SECONDS) || original == ServerGateway.WARY_CONNECT_SECONDS) {
+            return false;
         }
+        lowered = new Lowered(original, seconds);
+        if (!assign(session, Long.toString(seconds))) {
+            lowered = null;
+        }
+        return isLowered();
+    }
+
+    boolean isLowered() {
+        return lowered != null;
+    }
+
+    /** A value that an operator has set in the meantime stays. */
+    void restore(Session session) throws SQLException {
+        Lowered change = lowered;
+        if (change != null) {
+            String current = "@@global." + NAME;
+            assign(
+                    session,
+                    "CAST(IF(" + current + " = " + change.to() + ", " + change.from() + ", " + current
+                            + ") AS UNSIGNED)");
+            lowered = null;
+        }
+    }
+
+    /** Whether it has a value that Quorate uses, set by Quorate's account. False where the server does not record that. */
+    static boolean isLoweredByQuorate(Session session, long reconnectSeconds) throws SQLException {
+        long value = seconds(session);
+        try {
+            return (value == reconnectSeconds || value == ServerGateway.WARY_CONNECT_SECONDS)
+                    && Row.firstOf(session.ask(SET_BY_THIS_ACCOUNT))
+                            .filter("1"::equals)
+                            .isPresent();
+        } catch (SQLException e) {
+            if (Failures.isUnknownToServer(e) || Failures.isAccessDenied(e)) {
+                return false;
+            }
+            throw e;
+        }
+    }
+
+    /** For a value left by a node that crashed; the original is not known. */
+    static void reset(Session session) throws SQLException {
+        assign(session, "DEFAULT");
     }
 
     static String assignment(String value) {
         return "SET GLOBAL " + NAME + " = " + value;
     }
 
-    private boolean assign(String value) throws SQLException {
+    private static long seconds(Session session) throws SQLException {
+        return Row.firstOf(session.ask("SELECT @@global." + NAME))
+                .map(Long::valueOf)
+                .orElse(0L);
+    }
+
+    private static boolean assign(Session session, String value) throws SQLException {
         try {
-            line.ask(assignment(value));
+            session.ask(assignment(value));
             return true;
         } catch (SQLException e) {
             if (Failures.isAccessDenied(e)) {
@@ -68,20 +100,5 @@ final class ConnectLimit {
             }
             throw e;
         }
-    }
-
-    private boolean wasSetAtRunTime() throws SQLException {
-        for (String question : List.of(MYSQL_ORIGIN, MARIADB_ORIGIN)) {
-            try {
-                if (!line.ask(question).isEmpty()) {
-                    return true;
-                }
-            } catch (SQLException e) {
-                if (!Failures.isUnknownToServer(e) && !Failures.isAccessDenied(e)) {
-                    throw e;
-                }
-            }
-        }
-        return false;
     }
 }

@@ -62,6 +62,11 @@ final class Introductions {
         }
     }
 
+    /** A stored answer, which holds only until a connected replica lets the server be asked again. */
+    void restore(InstanceKey named, InstanceKey own) {
+        answers.putIfAbsent(named, new Answer(own, Instant.MIN));
+    }
+
     private InstanceKey ask(InstanceKey named, Instant now) {
         try {
             InstanceKey own = question.ask(named);

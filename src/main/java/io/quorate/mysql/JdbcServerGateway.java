@@ -22,6 +22,7 @@ final class JdbcServerGateway implements ServerGateway {
     private final ProbeScript script;
     private final InstanceReader reader;
     private final Operations operations;
+    private final ConnectLimit connectLimit = new ConnectLimit();
     private final BinaryLogs binaryLogs;
     private final TransactionHistory history;
     private final ChannelSettings channelSettings;
@@ -131,7 +132,7 @@ final class JdbcServerGateway implements ServerGateway {
 
     @Override
     public void startReplicationWarily(String channel) throws ServerException {
-        Reconnection reconnection = new Reconnection(this::readStatus, operations, channel);
+        Reconnection reconnection = new Reconnection(this::readStatus, operations, channel, connectLimit);
         call(callLimit, line -> {
             reconnection.begin(line);
             return true;
@@ -140,8 +141,18 @@ final class JdbcServerGateway implements ServerGateway {
 
     @Override
     public boolean reconnectReplication(String channel, Duration limit) throws ServerException {
-        Reconnection reconnection = new Reconnection(this::readStatus, operations, channel);
+        Reconnection reconnection = new Reconnection(this::readStatus, operations, channel, connectLimit);
         return call(callLimit, line -> reconnection.attempt(line, limit));
+    }
+
+    @Override
+    public void restoreNetTimeout() throws ServerException {
+        if (connectLimit.isLowered()) {
+            call(callLimit, line -> {
+                connectLimit.restore(line);
+                return true;
+            });
+        }
     }
 
     @Override

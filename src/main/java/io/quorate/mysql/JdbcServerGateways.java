@@ -1,7 +1,11 @@
 package io.quorate.mysql;
 
+import io.quorate.model.Instance;
 import io.quorate.model.InstanceKey;
+import io.quorate.model.LastKnownServer;
+import io.quorate.model.ServerIdentity;
 import java.time.Duration;
+import java.time.Instant;
 import java.time.InstantSource;
 import java.util.List;
 import java.util.Map;
@@ -45,9 +49,18 @@ public final class JdbcServerGateways implements ServerGateways {
             Accounts accounts,
             Supplier<? extends Map<InstanceKey, String>> registered,
             InstantSource clock) {
+        this(settings, accounts, registered, new Addresses(), clock);
+    }
+
+    JdbcServerGateways(
+            Settings settings,
+            Accounts accounts,
+            Supplier<? extends Map<InstanceKey, String>> registered,
+            NameService names,
+            InstantSource clock) {
         this.settings = settings;
         this.accounts = accounts;
-        NameService names = new Addresses();
+
         this.resolver = new HostnameResolver(settings.names(), names, clock);
         this.peers = new KnownPeers(resolver, registered, new Introductions(this::introduce, clock));
         this.registered = new RegisteredNames(registered, this::identify);
@@ -57,6 +70,25 @@ public final class JdbcServerGateways implements ServerGateways {
     /** The names that servers report, made one. */
     public HostnameResolver resolver() {
         return resolver;
+    }
+
+    /** Notes the identity of a probed server, and returns what a later process needs to know of it. */
+    public LastKnownServer remember(Instance server, Instant seenAt) {
+        opener.lastKnown().identify(server.key(), ServerIdentity.of(server).id());
+        return LastKnownServer.of(server, seenAt, opener.lastKnown().of(server.key()), peers.aliasesOf(server.key()));
+    }
+
+    /** Takes over the addresses and names that an earlier process stored. */
+    public void restore(LastKnownServer server) {
+        LastKnownServer.Profile profile = server.profile();
+        opener.lastKnown()
+                .restore(server.key(), ServerIdentity.id(profile.serverUuid(), profile.serverId()), server.addresses());
+        peers.restore(server.key(), profile.serverUuid(), server.aliases());
+    }
+
+    @Override
+    public boolean isUnresolved(InstanceKey key) {
+        return opener.lastKnown().isUnresolved(key);
     }
 
     @Override

@@ -1,6 +1,7 @@
 package io.quorate.mysql;
 
 import io.quorate.model.InstanceKey;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
@@ -25,6 +26,11 @@ final class KnownPeers implements PeerNames {
     private final Map<InstanceKey, String> uuids = new ConcurrentHashMap<>();
     /** More than one where a server is known under several names, or where disks were copied. */
     private final Map<String, Set<InstanceKey>> owners = new ConcurrentHashMap<>();
+
+    /** The source that each name in a connected channel stood for last. */
+    private final Map<InstanceKey, InstanceKey> sources = new ConcurrentHashMap<>();
+    /** The names that each source has had in channels. */
+    private final Map<InstanceKey, Set<InstanceKey>> aliases = new ConcurrentHashMap<>();
 
     /** @param registered names by which replicas are to know servers */
     KnownPeers(
@@ -78,6 +84,41 @@ final class KnownPeers implements PeerNames {
 
     @Override
     public InstanceKey source(InstanceKey named, String uuid, boolean isConnected) {
+        InstanceKey found = find(named, uuid, isConnected);
+        if (isConnected) {
+            noteAlias(named, found);
+        }
+        return found;
+    }
+
+    private void noteAlias(InstanceKey named, InstanceKey source) {
+        if (!source.equals(sources.put(named, source)) && !named.equals(source)) {
+            aliases.merge(source, Set.of(named), KnownPeers::together);
+        }
+    }
+
+    /** The other names by which replicas know the server. */
+    List<InstanceKey> aliasesOf(InstanceKey key) {
+        return aliases.getOrDefault(key, Set.of()).stream()
+                .filter(named -> key.equals(sources.get(named)))
+                .toList();
+    }
+
+    /** Lets replicas be placed below a source that this process has not reached. */
+    void restore(InstanceKey key, String uuid, List<InstanceKey> storedAliases) {
+        if (uuids.containsKey(key)) {
+            return;
+        }
+        met(key, uuid);
+        for (InstanceKey named : storedAliases) {
+            if (!sources.containsKey(named)) {
+                noteAlias(named, key);
+                introductions.restore(named, key);
+            }
+        }
+    }
+
+    private InstanceKey find(InstanceKey named, String uuid, boolean isConnected) {
         InstanceKey byName =
                 registered(named).orElseGet(() -> new InstanceKey(resolver.resolve(named.host()), named.port()));
         // Where the replica is not connected, the UUID may be that of the source it had before.

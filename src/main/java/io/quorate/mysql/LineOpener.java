@@ -43,6 +43,7 @@ final class LineOpener {
     private final Settings settings;
     private final Accounts accounts;
     private final NameService names;
+    private final LastKnownAddresses lastKnown;
     private final TlsContext tls;
     private final Driver driver;
     /** Servers that took the account over an encrypted connection only. */
@@ -57,6 +58,7 @@ final class LineOpener {
         this.settings = settings;
         this.accounts = accounts;
         this.names = names;
+        this.lastKnown = new LastKnownAddresses(names);
         this.tls = tls;
         try {
             this.driver = new NonRegisteringDriver();
@@ -74,7 +76,20 @@ final class LineOpener {
      */
     Line open(InstanceKey key, Duration readLimit, Deadline deadline, Consumer<PendingIo> pending)
             throws SQLException, IOException {
-        List<InetAddress> found = names.addresses(key.host(), deadline.remaining());
+        return lastKnown.open(key, deadline.remaining(), found -> openAt(found, key, readLimit, deadline, pending));
+    }
+
+    LastKnownAddresses lastKnown() {
+        return lastKnown;
+    }
+
+    private Line openAt(
+            List<InetAddress> found,
+            InstanceKey key,
+            Duration readLimit,
+            Deadline deadline,
+            Consumer<PendingIo> pending)
+            throws SQLException, IOException {
         List<Accounts.Account> known = accounts.of(key);
         for (Accounts.Account account : known.subList(0, known.size() - 1)) {
             try {

@@ -11,7 +11,7 @@ import java.util.Optional;
  * <p>A source that hangs accepts the connection (its kernel does) and then says nothing. The thread waits for it for
  * {@code replica_net_timeout}, a minute, and cannot be stopped meanwhile. So the limit is lowered while the thread
  * connects, and set back before this returns, whatever comes of it. A thread that got through keeps the low limit for
- * its reads until its connection is idle for that long; then it connects once more, with the usual limit. Without the
+ * its reads, so a forced reconnect starts it once more with the original limit. Without the
  * privilege to lower it, the thread is started with the usual one, and whether it fails is seen by later probes.
  *
  * <p>Source: MySQL manual, {@code replica_net_timeout}: "the number of seconds to wait for more data or a heartbeat
@@ -28,25 +28,24 @@ final class Reconnection {
     private final RelayLogDrain.StatusSource status;
     private final Operations operations;
     private final String channel;
+    private final ConnectLimit limit;
 
-    Reconnection(RelayLogDrain.StatusSource status, Operations operations, String channel) {
+    Reconnection(RelayLogDrain.StatusSource status, Operations operations, String channel, ConnectLimit limit) {
+        this.limit = limit;
         this.status = status;
         this.operations = operations;
         this.channel = channel;
     }
 
-    private interface Work {
-        /** @return whether the thread is connected */
-        boolean run() throws SQLException;
-    }
-
     /** Starts both threads, as {@link ServerGateway#startReplicationWarily} says. Whether they get through is not awaited. */
     void begin(Line line) throws SQLException {
-        ConnectLimit limit = new ConnectLimit(line);
-        whileLowered(limit, limit.seconds().filter(ConnectLimit::isUsual), ServerGateway.WARY_CONNECT_SECONDS, () -> {
+        limit.lower(line, ServerGateway.WARY_CONNECT_SECONDS);
+        try {
             operations.run(line, dialect -> dialect.start(channel, ReplicationThreads.BOTH));
-            return awaitOutcome(line, Deadline.in(BEGINS_WITHIN));
-        });
+            awaitOutcome(line, Deadline.in(BEGINS_WITHIN));
+        } finally {
+            limit.restore(line);
+        }
     }
 
     /**
@@ -56,42 +55,38 @@ final class Reconnection {
      */
     boolean attempt(Line line, Duration wanted) throws SQLException {
         long seconds = Math.max(1, wanted.toSeconds());
-        ConnectLimit limit = new ConnectLimit(line);
-        Optional<Long> found = limit.seconds();
-        Optional<Long> usual = found.filter(ConnectLimit::isUsual);
-        return whileLowered(limit, usual, seconds, () -> {
-            operations.run(line, dialect -> dialect.stop(channel, ReplicationThreads.IO));
-            operations.run(line, dialect -> dialect.start(channel, ReplicationThreads.IO));
-            boolean isConnected =
-                    awaitOutcome(line, Deadline.in(Duration.ofSeconds(seconds).plus(MARGIN)));
-            if (found.isPresent() && usual.isEmpty()) {
-                awaitOthers(line, limit, seconds);
-                limit.restoreIfLeftLow();
-            }
-            return isConnected;
-        });
-    }
-
-    /** @param usual empty when somebody else, another node perhaps, is at it and will set it back, or could not */
-    private static boolean whileLowered(ConnectLimit limit, Optional<Long> usual, long seconds, Work work)
-            throws SQLException {
-        boolean isLowered = usual.isPresent() && limit.set(seconds);
+        Duration patience = Duration.ofSeconds(seconds).plus(MARGIN);
+        boolean isLowered = limit.lower(line, seconds);
+        boolean isConnected;
         try {
-            return work.run();
+            isConnected = restart(line, patience);
         } finally {
-            if (isLowered) {
-                limit.set(usual.get());
-            }
+            limit.restore(line);
         }
+        boolean hadLowLimit = isLowered || resetIfLeftLow(line, seconds, patience.plus(MARGIN));
+        if (isConnected && hadLowLimit) {
+            restart(line, patience);
+        }
+        return isConnected;
     }
 
-    /** Whoever lowered the limit a moment ago needs no longer than an attempt takes. */
-    private static void awaitOthers(Line line, ConnectLimit limit, long seconds) throws SQLException {
-        Deadline end = Deadline.in(Duration.ofSeconds(seconds).plus(MARGIN.multipliedBy(2)));
-        while (!end.isOver()
-                && limit.seconds().filter(value -> !ConnectLimit.isUsual(value)).isPresent()) {
+    private boolean restart(Line line, Duration patience) throws SQLException {
+        operations.run(line, dialect -> dialect.stop(channel, ReplicationThreads.IO));
+        operations.run(line, dialect -> dialect.start(channel, ReplicationThreads.IO));
+        return awaitOutcome(line, Deadline.in(patience));
+    }
+
+    /** A running node that lowered the limit restores it within the time of one attempt. */
+    private static boolean resetIfLeftLow(Line line, long seconds, Duration patience) throws SQLException {
+        Deadline end = Deadline.in(patience);
+        while (ConnectLimit.isLoweredByQuorate(line, seconds)) {
+            if (end.isOver()) {
+                ConnectLimit.reset(line);
+                return true;
+            }
             line.ask(SHORT_WAIT);
         }
+        return false;
     }
 
     private boolean awaitOutcome(Line line, Deadline end) throws SQLException {

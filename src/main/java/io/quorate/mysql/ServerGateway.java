@@ -18,8 +18,11 @@ import java.util.Optional;
  */
 public interface ServerGateway extends AutoCloseable {
 
-    /** For {@link #startReplicationWarily}. */
-    int WARY_CONNECT_SECONDS = 5;
+    /**
+     * For {@link #startReplicationWarily}. A busy thread keeps it as its read timeout, so it exceeds the default wait for a
+     * stalled primary: a thread that times out earlier reconnects with the usual limit and cannot be stopped.
+     */
+    int WARY_CONNECT_SECONDS = 9;
 
     /** The address it connects to. */
     InstanceKey key();
@@ -73,6 +76,9 @@ public interface ServerGateway extends AutoCloseable {
      * @return whether the thread is connected at the end
      */
     boolean reconnectReplication(String channel, Duration limit) throws ServerException;
+
+    /** Restores {@code replica_net_timeout} if an interrupted call on this gateway left it lowered. */
+    default void restoreNetTimeout() throws ServerException {}
 
     /**
      * Waits until all that the channel's relay logs hold has been executed (the SQL thread must run).

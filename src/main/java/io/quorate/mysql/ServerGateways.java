@@ -18,4 +18,9 @@ public interface ServerGateways {
      * @param limit of each call, connecting included; whatever the configuration allows
      */
     ServerGateway forLooking(InstanceKey key, Duration limit);
+
+    /** Whether the latest lookup of the server's name failed, so that its last known address is in use. */
+    default boolean isUnresolved(InstanceKey key) {
+        return false;
+    }
 }

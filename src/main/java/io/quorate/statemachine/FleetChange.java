@@ -1,6 +1,7 @@
 package io.quorate.statemachine;
 
 import io.quorate.model.InstanceKey;
+import io.quorate.model.LastKnownServer;
 import java.time.Instant;
 import java.util.List;
 import java.util.SortedSet;
@@ -30,6 +31,24 @@ public sealed interface FleetChange extends Change {
         @Override
         public Transition applyTo(ClusterState state) {
             return Transition.done(state.with(state.fleet().forgetting(keys, blockedUntil)));
+        }
+    }
+
+    /** Stores the role, settings and addresses of these servers; those that are not watched are skipped. */
+    record RecordServers(List<LastKnownServer> servers) implements FleetChange {
+
+        public RecordServers {
+            servers = List.copyOf(servers);
+        }
+
+        @Override
+        public int format() {
+            return Formats.V2;
+        }
+
+        @Override
+        public Transition applyTo(ClusterState state) {
+            return Transition.done(state.with(state.fleet().recording(servers)));
         }
     }
 }

@@ -1,11 +1,17 @@
 package io.quorate.statemachine;
 
+import com.fasterxml.jackson.annotation.JsonInclude;
 import io.quorate.model.InstanceKey;
+import io.quorate.model.LastKnownServer;
 import java.time.Instant;
 import java.util.Collection;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Set;
 import java.util.SortedMap;
 import java.util.SortedSet;
 import java.util.TreeMap;
+import java.util.stream.Stream;
 import org.pcollections.TreePMap;
 import org.pcollections.TreePSet;
 
@@ -14,14 +20,19 @@ import org.pcollections.TreePSet;
  *
  * @param known every server that was discovered and not forgotten
  * @param forgotten servers that must not come back by being somebody's neighbour, and until when
+ * @param lastKnown role, settings and addresses of known servers; absent in format 1
  */
-public record FleetState(SortedSet<InstanceKey> known, SortedMap<InstanceKey, Instant> forgotten) {
+public record FleetState(
+        SortedSet<InstanceKey> known,
+        SortedMap<InstanceKey, Instant> forgotten,
+        @JsonInclude(JsonInclude.Include.NON_EMPTY) SortedMap<InstanceKey, LastKnownServer> lastKnown) {
 
-    public static final FleetState EMPTY = new FleetState(TreePSet.empty(), TreePMap.empty());
+    public static final FleetState EMPTY = new FleetState(TreePSet.empty(), TreePMap.empty(), TreePMap.empty());
 
     public FleetState {
         known = Persistent.set(known);
         forgotten = Persistent.map(forgotten);
+        lastKnown = lastKnown == null ? TreePMap.empty() : Persistent.map(lastKnown);
     }
 
     /** Whether it may not be discovered again yet. */
@@ -30,9 +41,18 @@ public record FleetState(SortedSet<InstanceKey> known, SortedMap<InstanceKey, In
         return until != null && now.isBefore(until);
     }
 
+    /** The records that were added or changed since the earlier state. */
+    public List<LastKnownServer> recordedSince(FleetState before) {
+        Set<InstanceKey> changed = new HashSet<>();
+        MapDifference.addTo(changed, before.lastKnown, lastKnown);
+        return changed.stream()
+                .flatMap(key -> Stream.ofNullable(lastKnown.get(key)))
+                .toList();
+    }
+
     FleetState knowing(Collection<InstanceKey> keys) {
         return new FleetState(
-                Persistent.set(known).plusAll(keys), Persistent.map(forgotten).minusAll(keys));
+                Persistent.set(known).plusAll(keys), Persistent.map(forgotten).minusAll(keys), lastKnown);
     }
 
     FleetState forgetting(Collection<InstanceKey> keys, Instant until) {
@@ -40,12 +60,25 @@ public record FleetState(SortedSet<InstanceKey> known, SortedMap<InstanceKey, In
         for (InstanceKey key : keys) {
             all = all.plus(key, until);
         }
-        return new FleetState(Persistent.set(known).minusAll(keys), all);
+        return new FleetState(
+                Persistent.set(known).minusAll(keys),
+                all,
+                Persistent.map(lastKnown).minusAll(keys));
+    }
+
+    FleetState recording(Collection<LastKnownServer> servers) {
+        TreePMap<InstanceKey, LastKnownServer> all = Persistent.map(lastKnown);
+        for (LastKnownServer server : servers) {
+            if (known.contains(server.key())) {
+                all = all.plus(server.key(), server);
+            }
+        }
+        return new FleetState(known, forgotten, all);
     }
 
     FleetState withoutLapsed(Instant now) {
         TreeMap<InstanceKey, Instant> left = new TreeMap<>(forgotten);
         left.values().removeIf(until -> !now.isBefore(until));
-        return left.size() == forgotten.size() ? this : new FleetState(known, left);
+        return left.size() == forgotten.size() ? this : new FleetState(known, left, lastKnown);
     }
 }

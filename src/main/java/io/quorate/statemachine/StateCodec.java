@@ -63,6 +63,7 @@ public final class StateCodec {
         Map<String, Class<? extends Change>> names = new TreeMap<>();
         names.put("discover", FleetChange.Discover.class);
         names.put("forget", FleetChange.Forget.class);
+        names.put("record-servers", FleetChange.RecordServers.class);
         names.put("begin-downtime", NoteChange.BeginDowntime.class);
         names.put("end-downtime", NoteChange.EndDowntime.class);
         names.put("begin-maintenance", NoteChange.BeginMaintenance.class);

@@ -4,23 +4,27 @@ import io.quorate.analysis.Diagnosis;
 import io.quorate.analysis.DiagnosisCode;
 import io.quorate.analysis.EmergencyAction;
 import io.quorate.analysis.EmergencyThrottle;
+import io.quorate.analysis.ForcedReconnect;
 import io.quorate.analysis.Subject;
 import io.quorate.log.ReplicatedLog;
 import io.quorate.model.ClusterFilter;
 import io.quorate.model.Instance;
 import io.quorate.model.InstanceKey;
+import io.quorate.model.Member;
 import io.quorate.model.ReplicationChannel;
 import io.quorate.model.Topology;
-import io.quorate.mysql.ServerException;
-import io.quorate.mysql.ServerGateway;
 import io.quorate.probing.Fleet;
 import io.quorate.recovery.plan.RecoveryPolicy;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Consumer;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -34,30 +38,53 @@ final class EmergencyCrew {
 
     private static final Logger LOG = LoggerFactory.getLogger(EmergencyCrew.class);
 
-    /** How long a source may take to answer a replica that reconnects. */
-    private static final Duration CONNECT_LIMIT = Duration.ofSeconds(1);
+    private static final Duration FINISH_AFTER = Duration.ofSeconds(2);
 
     private final Environment environment;
     private EmergencyThrottle throttle = EmergencyThrottle.NONE;
 
-    EmergencyCrew(Environment environment) {
+    private final Consumer<ForcedReconnect> onEnded;
+
+    /** Reconnects that are running or unfinished, by replica. */
+    private final Map<InstanceKey, ReplicaReconnect> open = new HashMap<>();
+
+    /** When each unfinished reconnect is run again. */
+    private final Map<InstanceKey, Instant> due = new HashMap<>();
+
+    /** @param onEnded called on another thread; must lead to {@link #ended} on the supervisor's */
+    EmergencyCrew(Environment environment, Consumer<ForcedReconnect> onEnded) {
         this.environment = environment;
+        this.onEnded = onEnded;
     }
 
-    void act(List<Diagnosis> diagnoses, Topology topology, Instant now) {
+    /**
+     * @param waiting reconnects of replicas whose source is back
+     * @return the reconnects that were started
+     */
+    List<ForcedReconnect> act(
+            List<Diagnosis> diagnoses, List<EmergencyAction> waiting, Topology topology, Instant now) {
+        List<ForcedReconnect> started = new ArrayList<>();
+        for (EmergencyAction action : waiting) {
+            boolean isPrimary =
+                    topology.heads().stream().anyMatch(head -> head.key().equals(action.about()));
+            if (environment.recovery().log().leadership().isLeader() && isCovered(isPrimary, topology)) {
+                started.addAll(reconnect(action, topology, now));
+            }
+        }
         Set<InstanceKey> readings = new HashSet<>();
         for (Diagnosis diagnosis : diagnoses) {
             for (EmergencyAction action : diagnosis.emergencies()) {
                 if (action.kind() != EmergencyAction.Kind.RESTART_REPLICA_IO_THREADS) {
                     readings.addAll(select(action, now));
                 } else if (mayTouchServers(diagnosis, topology)) {
-                    select(action, now).forEach(key -> reconnect(key, topology, action.why()));
+                    started.addAll(reconnect(action, topology, now));
                 }
             }
         }
         if (!readings.isEmpty()) {
             environment.fleet().tell(new Fleet.ProbeNow(readings));
         }
+        return started;
     }
 
     private List<InstanceKey> select(EmergencyAction action, Instant now) {
@@ -79,9 +106,13 @@ final class EmergencyCrew {
             return policy.others().reconnectsStuck() && !diagnosis.isSkippable() && !diagnosis.isIgnored();
         }
         Subject subject = diagnosis.facts().subject();
-        boolean isHead = subject == Subject.PRIMARY || subject == Subject.CO_PRIMARY;
-        ClusterFilter filter =
-                isHead ? policy.scope().primaries() : policy.scope().intermediateSources();
+        return isCovered(subject == Subject.PRIMARY || subject == Subject.CO_PRIMARY, topology);
+    }
+
+    private boolean isCovered(boolean isPrimary, Topology topology) {
+        RecoveryPolicy.Scope scope =
+                environment.policy(topology.name()).recovery().scope();
+        ClusterFilter filter = isPrimary ? scope.primaries() : scope.intermediateSources();
         return filter.covers(topology.name(), alias(topology));
     }
 
@@ -94,25 +125,75 @@ final class EmergencyCrew {
                 .orElse("");
     }
 
-    private void reconnect(InstanceKey key, Topology topology, String why) {
-        Optional<ReplicationChannel> channel =
-                topology.member(key).flatMap(m -> m.instance()).flatMap(Instance::channel);
-        if (channel.isPresent()) {
-            LOG.info("Making {} reconnect to its source: {}", key, why);
-            environment
-                    .recovery()
-                    .operationIo()
-                    .execute(() -> reconnect(key, channel.get().name()));
+    private List<ForcedReconnect> reconnect(EmergencyAction action, Topology topology, Instant now) {
+        List<ForcedReconnect> started = new ArrayList<>();
+        for (InstanceKey key : action.targets()) {
+            Optional<ReplicationChannel> channel =
+                    topology.member(key).flatMap(Member::instance).flatMap(Instance::channel);
+            if (channel.isEmpty()
+                    || open.containsKey(key)
+                    || permission(channel.get().source()) != ReplicaReconnect.Permission.GRANTED) {
+                continue;
+            }
+            EmergencyThrottle.Answer answer = throttle.allow(key, action, now);
+            throttle = answer.next();
+            if (answer.isAllowed()) {
+                LOG.info("Making {} reconnect to its source: {}", key, action.why());
+                ReplicaReconnect reconnect = new ReplicaReconnect(
+                        environment.recovery().gateways(),
+                        key,
+                        channel.get(),
+                        () -> permission(channel.get().source()));
+                started.add(start(key, reconnect, now));
+                open.put(key, reconnect);
+            }
         }
+        return started;
     }
 
-    private void reconnect(InstanceKey key, String channel) {
-        try (ServerGateway line = environment.recovery().gateways().forOperations(key)) {
-            boolean isConnected = line.reconnectReplication(channel, CONNECT_LIMIT);
-            LOG.info("{} {} its source", key, isConnected ? "is connected again to" : "could not connect to");
-        } catch (ServerException e) {
-            LOG.warn("{} could not be made to reconnect to its source: {}", key, e.getMessage());
+    private ReplicaReconnect.Permission permission(InstanceKey source) {
+        return ReplicaReconnect.Permission.of(
+                environment.recovery().log().state().recoveries(), source);
+    }
+
+    private ForcedReconnect start(InstanceKey key, ReplicaReconnect reconnect, Instant now) {
+        ForcedReconnect pending = ForcedReconnect.pending(key, reconnect.source(), now);
+        environment.recovery().operationIo().execute(() -> {
+            ForcedReconnect.Result result = ForcedReconnect.Result.INCONCLUSIVE;
+            try {
+                result = reconnect.run();
+            } finally {
+                onEnded.accept(
+                        pending.end(result, environment.recovery().clock().instant()));
+            }
+        });
+        return pending;
+    }
+
+    void ended(ForcedReconnect ended) {
+        InstanceKey key = ended.replica();
+        ReplicaReconnect reconnect = open.get(key);
+        if (reconnect != null && reconnect.isUnfinished()) {
+            due.put(key, ended.ended().plus(FINISH_AFTER));
+        } else {
+            open.remove(key);
         }
         environment.fleet().tell(new Fleet.ProbeNow(Set.of(key)));
+    }
+
+    /** Runs unfinished reconnects again once their replica answers, also after this node has lost leadership. */
+    void finishInterrupted(Instant now) {
+        open.forEach((key, reconnect) -> {
+            if (now.isAfter(due.getOrDefault(key, Instant.MAX))
+                    && environment
+                            .readModel()
+                            .places()
+                            .member(key)
+                            .filter(Member::isLastCheckValid)
+                            .isPresent()) {
+                due.remove(key);
+                start(key, reconnect, now);
+            }
+        });
     }
 }

@@ -33,7 +33,7 @@ public record Housekeeping(Duration forgetAfter, Duration candidateExpiry, Durat
     /** The changes to propose now. */
     List<Change> due(ClusterState state, Map<InstanceKey, Observation> observations, Instant now) {
         List<Change> due = new ArrayList<>();
-        forgotten(observations, now).ifPresent(due::add);
+        forgotten(state, observations, now).ifPresent(due::add);
         lapsed(state, now).ifPresent(due::add);
         state.notes().downtimes().values().stream()
                 .filter(downtime -> isFoundAgain(downtime, observations, now))
@@ -42,9 +42,12 @@ public record Housekeeping(Duration forgetAfter, Duration candidateExpiry, Durat
         return due;
     }
 
-    private Optional<Change> forgotten(Map<InstanceKey, Observation> observations, Instant now) {
+    /** Counts from the first failure: after a restart, the last sighting is that of a stored record, which may be old. */
+    private Optional<Change> forgotten(ClusterState state, Map<InstanceKey, Observation> observations, Instant now) {
         List<InstanceKey> unseen = observations.values().stream()
+                .filter(o -> !state.recoveries().servers().isFenced(o.key()))
                 .filter(o -> o.lastSeen()
+                        .map(seen -> o.failingSince().orElse(seen))
                         .map(seen -> Duration.between(seen, now).compareTo(forgetAfter) > 0)
                         .orElse(false))
                 .map(Observation::key)

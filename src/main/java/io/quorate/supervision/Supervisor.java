@@ -12,6 +12,8 @@ import io.quorate.analysis.AnalysisChangelog;
 import io.quorate.analysis.AnalysisMemory;
 import io.quorate.analysis.Analyzer;
 import io.quorate.analysis.Diagnosis;
+import io.quorate.analysis.ForcedReconnect;
+import io.quorate.analysis.WaitingReplicas;
 import io.quorate.model.Annotations;
 import io.quorate.model.InstanceKey;
 import io.quorate.model.Member;
@@ -74,6 +76,8 @@ public final class Supervisor extends AbstractBehavior<Supervisor.Command> {
 
     private record RecoveryEnded(Ended ended) implements Command {}
 
+    private record Reconnected(ForcedReconnect reconnect) implements Command {}
+
     private enum LookAgain implements Command {
         INSTANCE
     }
@@ -112,7 +116,8 @@ public final class Supervisor extends AbstractBehavior<Supervisor.Command> {
         this.timers = timers;
         this.memory = AnalysisMemory.startingAt(environment.startedAt());
         this.topology = Topology.of(name, List.of(), key -> Annotations.NONE);
-        this.crew = new EmergencyCrew(environment);
+        ActorRef<Command> self = context.getSelf();
+        this.crew = new EmergencyCrew(environment, reconnect -> self.tell(new Reconnected(reconnect)));
         ActorRef<Ended> ended = context.messageAdapter(Ended.class, RecoveryEnded::new);
         this.desk = new RecoveryDesk(context, environment, ended);
         timers.startTimerWithFixedDelay(LookAgain.INSTANCE, LOOK_AGAIN);
@@ -133,6 +138,7 @@ public final class Supervisor extends AbstractBehavior<Supervisor.Command> {
         return newReceiveBuilder()
                 .onMessage(Seen.class, this::onSeen)
                 .onMessage(Written.class, this::onWritten)
+                .onMessage(Reconnected.class, this::onReconnected)
                 .onMessage(Left.class, this::onLeft)
                 .onMessage(NotesChanged.class, m -> onNotesChanged())
                 .onMessage(LookAgain.class, m -> onLookAgain())
@@ -162,6 +168,12 @@ public final class Supervisor extends AbstractBehavior<Supervisor.Command> {
         return this;
     }
 
+    private Behavior<Command> onReconnected(Reconnected message) {
+        crew.ended(message.reconnect());
+        memory = memory.after(message.reconnect());
+        return this;
+    }
+
     private Behavior<Command> onLeft(Left left) {
         observations.remove(left.key());
         rearrange();
@@ -174,6 +186,7 @@ public final class Supervisor extends AbstractBehavior<Supervisor.Command> {
     }
 
     private Behavior<Command> onLookAgain() {
+        crew.finishInterrupted(now());
         if (!observations.isEmpty()) {
             review();
         }
@@ -195,9 +208,13 @@ public final class Supervisor extends AbstractBehavior<Supervisor.Command> {
                 state.annotationsIn(name));
         if (observations.isEmpty()) {
             environment.views().withdraw(name);
+            memory = AnalysisMemory.startingAt(environment.startedAt());
             return;
         }
-        memory = memory.after(topology);
+        memory = memory.after(
+                topology,
+                ClusterContexts.of(
+                        topology, state, key -> environment.readModel().places().member(key)));
         review();
     }
 
@@ -208,7 +225,9 @@ public final class Supervisor extends AbstractBehavior<Supervisor.Command> {
         changelog = changelog.after(topology, diagnoses, now);
         Map<InstanceKey, String> objections = desk.objections();
         environment.views().publish(topology, diagnoses, changelog, objections);
-        crew.act(diagnoses, topology, now);
+        for (ForcedReconnect started : crew.act(diagnoses, WaitingReplicas.of(topology, memory, now), topology, now)) {
+            memory = memory.after(started);
+        }
         desk.consider(diagnoses, topology, now);
         if (!desk.objections().equals(objections)) {
             environment.views().publish(topology, diagnoses, changelog, desk.objections());

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.model.Topologies;
 import io.quorate.model.Topology;
+import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
@@ -22,7 +23,8 @@ class EmergenciesTest {
             int failing = second - since;
             Topology topology = Topologies.parse(
                     "db1 timeout attempts=5 failing=" + failing + "s seen=" + (failing + 1) + "s\n+ db2\n+ db3", now);
-            for (Diagnosis diagnosis : Analyzer.analyze(topology, AnalysisSettings.DEFAULT, now)) {
+            for (Diagnosis diagnosis : Analyzer.analyze(
+                    topology, AnalysisSettings.DEFAULT.with(Confirmation.DEFAULT.withStall(Duration.ZERO)), now)) {
                 for (EmergencyAction action : diagnosis.emergencies()) {
                     if (action.kind() == EmergencyAction.Kind.RESTART_REPLICA_IO_THREADS) {
                         EmergencyThrottle.Selection selection = throttle.allow(action, now);

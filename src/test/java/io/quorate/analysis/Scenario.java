@@ -3,6 +3,7 @@ package io.quorate.analysis;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.model.InstanceKey;
+import io.quorate.model.Member;
 import io.quorate.model.Topologies;
 import io.quorate.model.Topology;
 import io.quorate.model.UserPattern;
@@ -132,6 +133,16 @@ public record Scenario(
         for (Look look : looks) {
             memory = memory.after(Topologies.parse(look.drawing(), Topologies.NOW.minus(look.earlier())));
         }
+        if (settings.contains("reconnects-failed")) {
+            for (Member replica : topology().members()) {
+                Optional<InstanceKey> source = replica.observation().above();
+                if (source.isPresent() && IoState.of(replica.instance().orElseThrow()) == IoState.LOST_CONNECTION) {
+                    Instant at = replica.observation().lastSeen().orElseThrow();
+                    memory = memory.after(
+                            new ForcedReconnect(replica.key(), source.get(), at, at, ForcedReconnect.Result.FAILED));
+                }
+            }
+        }
         return Analyzer.analyze(topology(), analysisSettings(), withWrites(memory), Topologies.NOW);
     }
 
@@ -173,7 +184,8 @@ public record Scenario(
         return new Confirmation(
                 setting("attempts=").map(Integer::valueOf).orElse(d.attempts()),
                 setting("window=").map(Topologies::span).orElse(d.window()),
-                setting("witnesses=").map(Integer::valueOf).orElse(d.witnesses()));
+                setting("witnesses=").map(Integer::valueOf).orElse(d.witnesses()),
+                setting("stall=").map(Topologies::span).orElse(d.stall()));
     }
 
     /** What follows this word among the settings. */

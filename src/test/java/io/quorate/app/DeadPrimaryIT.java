@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.model.RecoveryRecord;
 import io.quorate.model.gtid.GtidSet;
+import io.quorate.sandbox.ReplicaSpec;
 import io.quorate.sandbox.SandboxServer;
 import io.quorate.sandbox.ServerDistribution;
 import java.time.Duration;
@@ -36,7 +37,10 @@ class DeadPrimaryIT {
 
     @EachVersion
     void replacesAPrimaryThatHangs(ServerDistribution distribution) {
-        try (FailoverFixture fixture = FailoverFixture.chain(distribution)) {
+        try (FailoverFixture fixture = FailoverFixture.start(
+                distribution,
+                builder -> builder.replicas(2).replica(ReplicaSpec.named("low").below("replica2")),
+                Map.of("PrimaryStallSeconds", 3))) {
             fixture.awaitRows(20);
             SandboxServer old = fixture.primary();
 
@@ -60,8 +64,8 @@ class DeadPrimaryIT {
     /** MariaDB cannot stop it before {@code slave_net_timeout} is over, usually a minute. */
     @Test
     void aReplicaThatIsConnectingToAPrimaryThatHangsHoldsNobodyUp() {
-        try (FailoverFixture fixture =
-                FailoverFixture.start(ServerDistribution.MARIADB_11_4, builder -> builder.replicas(3))) {
+        try (FailoverFixture fixture = FailoverFixture.start(
+                ServerDistribution.MARIADB_11_4, builder -> builder.replicas(3), Map.of("PrimaryStallSeconds", 0))) {
             SandboxServer connecting = fixture.server("replica1");
             fixture.stopReplicas(List.of(connecting));
             connecting.execute("SET GLOBAL slave_net_timeout = 25");

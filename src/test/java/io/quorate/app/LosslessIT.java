@@ -17,11 +17,12 @@ import org.junit.jupiter.params.provider.EnumSource;
 /** A primary that waits for acknowledgements hangs and is replaced; when it comes to, nobody gives it any. */
 class LosslessIT {
 
+    /** With a stall wait of an hour, only the fast path can replace a silent primary. */
     private static FailoverFixture start(ServerDistribution distribution) {
         FailoverFixture fixture = FailoverFixture.start(
                 distribution,
                 builder -> builder.replicas(3).with(Lossless.options(distribution)),
-                Map.of("ReplicationCredentialsQuery", "SELECT 'repl', 'repl'"));
+                Map.of("ReplicationCredentialsQuery", "SELECT 'repl', 'repl'", "PrimaryStallSeconds", 3600));
         Lossless.await(fixture.primary(), true);
         fixture.awaitRows(20);
         FailoverFixture.waiting("the node knows that the primary waits for acknowledgements")

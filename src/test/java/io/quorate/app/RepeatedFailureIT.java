@@ -11,6 +11,7 @@ import io.quorate.sandbox.ServerDistribution;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
 
@@ -56,8 +57,8 @@ class RepeatedFailureIT {
     /** The nodes may not have seen it without its former source before it hangs. */
     @Test
     void aServerThatHangsRightAfterItsPromotionIsReplacedToo() {
-        try (FailoverFixture fixture =
-                FailoverFixture.start(ServerDistribution.MYSQL_8_0, builder -> builder.replicas(3))) {
+        try (FailoverFixture fixture = FailoverFixture.start(
+                ServerDistribution.MYSQL_8_0, builder -> builder.replicas(3), Map.of("PrimaryStallSeconds", 0))) {
             SandboxServer second = fixture.server("replica1");
             fixture.rule("replica1", PromotionRule.PREFER);
             fixture.primary().kill();
@@ -79,7 +80,8 @@ class RepeatedFailureIT {
         try (FailoverFixture fixture = FailoverFixture.start(
                 ServerDistribution.MYSQL_8_0,
                 builder ->
-                        builder.replica(ReplicaSpec.named("best").behindLink()).replicas(2))) {
+                        builder.replica(ReplicaSpec.named("best").behindLink()).replicas(2),
+                Map.of("PrimaryStallSeconds", 0))) {
             SandboxServer second = fixture.server("best");
             fixture.rule("best", PromotionRule.PREFER);
             second.link().orElseThrow().slowBy(Duration.ofMillis(150));

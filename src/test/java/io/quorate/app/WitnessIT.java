@@ -8,6 +8,7 @@ import io.quorate.sandbox.ServerDistribution;
 import io.quorate.sandbox.ServerSpec;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 
 /** Without a replica that lost its primary there is no failover (docs/adr/0003). */
@@ -40,7 +41,9 @@ class WitnessIT {
     @EachVersion
     void aLivingPrimaryIsNotReplacedWhenItIsCutOffFromUsAndAllReplicasAreStopped(ServerDistribution distribution) {
         try (FailoverFixture fixture = FailoverFixture.start(
-                distribution, builder -> builder.primary(ServerSpec::behindLink).replicas(2))) {
+                distribution,
+                builder -> builder.primary(ServerSpec::behindLink).replicas(2),
+                Map.of("PrimaryStallSeconds", 0))) {
             fixture.stopReplicas(fixture.servers().replicas());
 
             fixture.primary().link().orElseThrow().stall();
@@ -55,7 +58,9 @@ class WitnessIT {
     @EachVersion
     void aLivingPrimaryIsNotReplacedWhenOnlyWeCannotReachIt(ServerDistribution distribution) {
         try (FailoverFixture fixture = FailoverFixture.start(
-                distribution, builder -> builder.primary(ServerSpec::behindLink).replicas(2))) {
+                distribution,
+                builder -> builder.primary(ServerSpec::behindLink).replicas(2),
+                Map.of("PrimaryStallSeconds", 0))) {
             fixture.primary().link().orElseThrow().stallAllBut("repl");
 
             fixture.awaitDiagnosis(fixture.primary(), "UnreachableMaster", "");

@@ -122,4 +122,15 @@ class KnownPeersTest {
                 .as("a server that has this name")
                 .isEqualTo(VIP);
     }
+
+    @Test
+    void aStoredAliasNamesADeadSourceUntilAReplicaConnectsElsewhere() {
+        peers.restore(DB1, "", List.of(VIP));
+        assertThat(peers.source(VIP, "", false)).isEqualTo(DB1);
+        now = now.plus(Duration.ofHours(2));
+        atVip = DB2;
+        assertThat(peers.source(VIP, "", true)).isEqualTo(DB2);
+        assertThat(peers.aliasesOf(DB1)).isEmpty();
+        assertThat(peers.aliasesOf(DB2)).containsExactly(VIP);
+    }
 }

@@ -9,9 +9,11 @@ import io.quorate.sandbox.SandboxTopology;
 import io.quorate.sandbox.ServerDistribution;
 import java.time.Duration;
 import java.time.InstantSource;
+import java.util.List;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
@@ -64,12 +66,20 @@ class ReconnectionIT {
         }
     }
 
-    @ParameterizedTest
-    @EnumSource(names = {"MYSQL_8_0", "MARIADB_11_4"})
-    void restoresALimitThatANodeLeftLow(ServerDistribution distribution) throws Exception {
-        try (SandboxTopology servers = start(distribution)) {
+    /** Only MySQL records which account set a variable. */
+    @Test
+    void restoresALimitThatANodeLeftLow() throws Exception {
+        try (SandboxTopology servers = start(ServerDistribution.MYSQL_8_0)) {
             SandboxServer replica = servers.server("replica1");
-            replica.execute("SET GLOBAL slave_net_timeout = 1");
+            Settings settings = ServerLab.settings();
+            LineOpener opener = new LineOpener(
+                    settings,
+                    key -> List.of(new Accounts.Account(settings.user(), settings.password())),
+                    new Addresses(),
+                    new TlsContext(settings.tls()));
+            Line crashed = opener.open(replica.key(), PATIENCE, Deadline.in(PATIENCE), pending -> {});
+            crashed.ask(ConnectLimit.assignment("1"));
+            crashed.close();
             try (ServerGateway line = ServerLab.operating(replica.key())) {
                 assertThat(line.reconnectReplication("", LIMIT)).isTrue();
             }
@@ -82,11 +92,14 @@ class ReconnectionIT {
     void setsTheLimitBack(ServerDistribution distribution) throws Exception {
         try (SandboxTopology servers = start(distribution)) {
             SandboxServer replica = servers.server("replica1");
-            replica.execute("SET GLOBAL slave_net_timeout = 47");
-            try (ServerGateway line = ServerLab.operating(replica.key())) {
-                assertThat(line.reconnectReplication("", LIMIT)).isTrue();
+            for (String seconds : List.of("47", "4", "9", "1")) {
+                replica.execute("SET GLOBAL slave_net_timeout = " + seconds);
+                try (ServerGateway line = ServerLab.operating(replica.key())) {
+                    assertThat(line.reconnectReplication("", LIMIT)).isTrue();
+                }
+                assertThat(replica.queryOne("SELECT @@global.slave_net_timeout"))
+                        .contains(seconds);
             }
-            assertThat(replica.queryOne("SELECT @@global.slave_net_timeout")).contains("47");
         }
     }
 

@@ -175,8 +175,9 @@ public final class FakeServers implements ServerGateways {
         }
 
         @Override
-        public boolean reconnectReplication(String channel, Duration limit) {
-            throw new UnsupportedOperationException("no plan makes a replica reconnect");
+        public boolean reconnectReplication(String channel, Duration limit) throws ServerException {
+            startReplication(channel, ReplicationThreads.IO);
+            return server.isIoRunning();
         }
 
         @Override

@@ -1,0 +1,232 @@
+package io.quorate.model;
+
+import io.quorate.model.gtid.GtidSet;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.List;
+import java.util.Optional;
+import java.util.TreeSet;
+
+/**
+ * What a node must know of a server that is unreachable when the node starts. Part of the replicated state: component names
+ * are stored. It is rewritten only when the server's role, settings or addresses change.
+ *
+ * @param seenAt when the probe began that it was made from
+ * @param executed a primary's GTID set at that time, a lower bound of its history; otherwise empty text
+ * @param addresses what its name resolved to
+ * @param aliases other names by which its replicas know it
+ */
+public record LastKnownServer(
+        InstanceKey key,
+        Instant seenAt,
+        String executed,
+        Profile profile,
+        List<String> addresses,
+        List<InstanceKey> aliases) {
+
+    /** Bounds the replicated state; a longer GTID set is not stored. */
+    private static final int LONGEST_GTID_SET = 4096;
+
+    public LastKnownServer {
+        addresses = List.copyOf(addresses);
+        aliases = List.copyOf(aliases);
+    }
+
+    /** The parts of {@link Instance} that rarely change. */
+    public record Profile(
+            long serverId,
+            String serverUuid,
+            String version,
+            String versionComment,
+            boolean isReadOnly,
+            Logging logging,
+            List<Link> links,
+            Acknowledging semiSync,
+            Optional<GroupMembership> group,
+            Place place,
+            String alias,
+            String clusterAlias,
+            String clusterDomain) {
+
+        public Profile {
+            links = List.copyOf(links);
+        }
+
+        static Profile of(Instance server) {
+            return new Profile(
+                    server.serverId(),
+                    server.isBinlogServer() ? "" : server.serverUuid(),
+                    server.version().text(),
+                    server.version().comment(),
+                    server.isReadOnly(),
+                    Logging.of(server),
+                    server.channels().stream()
+                            .map(c -> new Link(c.name(), c.source(), c.user(), c.gtidMode()))
+                            .toList(),
+                    Acknowledging.of(server.semiSync()),
+                    server.group(),
+                    server.place(),
+                    server.alias(),
+                    server.clusterAlias(),
+                    server.clusterDomain());
+        }
+    }
+
+    /** Binary log settings. */
+    public record Logging(
+            boolean isEnabled,
+            boolean logsReplicaUpdates,
+            String format,
+            String rowImage,
+            String gtidMode,
+            boolean usesPseudoGtid) {
+
+        static Logging of(Instance server) {
+            BinaryLog log = server.binaryLog();
+            return new Logging(
+                    log.isEnabled(),
+                    log.logsReplicaUpdates(),
+                    log.format(),
+                    log.rowImage(),
+                    server.gtid().mode(),
+                    server.usesPseudoGtid());
+        }
+
+        BinaryLog toBinaryLog() {
+            return new BinaryLog(isEnabled, logsReplicaUpdates, format, rowImage, BinlogCoordinates.NONE);
+        }
+    }
+
+    /** A replication channel. */
+    public record Link(String name, InstanceKey source, String user, ReplicationChannel.Positioning positioning) {
+
+        /** The thread states claim neither that it replicates nor that an operator stopped it. */
+        ReplicationChannel toChannel() {
+            return new ReplicationChannel(
+                    name,
+                    source,
+                    "",
+                    user,
+                    ThreadState.CONNECTING,
+                    ThreadState.RUNNING,
+                    ReplicationError.NONE,
+                    ReplicationError.NONE,
+                    BinlogCoordinates.NONE,
+                    BinlogCoordinates.NONE,
+                    BinlogCoordinates.NONE,
+                    Optional.empty(),
+                    positioning,
+                    ReplicationLag.UNKNOWN,
+                    Duration.ZERO,
+                    false,
+                    ChannelSecurity.PLAIN);
+        }
+    }
+
+    /** Semi-sync settings, which move to a successor. */
+    public record Acknowledging(
+            boolean isAvailable,
+            boolean sourceEnabled,
+            Duration timeout,
+            int waitForReplicas,
+            boolean waitsAlone,
+            boolean replicaEnabled,
+            int priority,
+            boolean isLossless) {
+
+        static Acknowledging of(SemiSync s) {
+            return new Acknowledging(
+                    s.isAvailable(),
+                    s.sourceEnabled(),
+                    s.sourceTimeout(),
+                    s.waitForReplicas(),
+                    s.waitsAlone(),
+                    s.replicaEnabled(),
+                    s.priority(),
+                    s.isLossless());
+        }
+
+        /** Not active: the server may have fallen back to asynchronous replication since. */
+        SemiSync toSemiSync() {
+            return new SemiSync(
+                    isAvailable,
+                    sourceEnabled,
+                    false,
+                    timeout,
+                    waitForReplicas,
+                    waitsAlone,
+                    0,
+                    0,
+                    replicaEnabled,
+                    false,
+                    priority,
+                    isLossless);
+        }
+    }
+
+    public static LastKnownServer of(
+            Instance server, Instant seenAt, List<String> addresses, List<InstanceKey> aliases) {
+        String executed = server.gtid()
+                .executed()
+                .filter(set -> server.above().isEmpty())
+                .map(GtidSet::toLine)
+                .filter(text -> text.length() <= LONGEST_GTID_SET)
+                .orElse("");
+        return new LastKnownServer(server.key(), seenAt, executed, Profile.of(server), addresses, aliases);
+    }
+
+    /** Whether it differs by more than the progress of time and transactions. */
+    public boolean differsFrom(LastKnownServer stored) {
+        return !profile.equals(stored.profile)
+                || !addresses.equals(stored.addresses)
+                || !aliases.equals(stored.aliases)
+                || executed.isEmpty() != stored.executed.isEmpty();
+    }
+
+    public ServerIdentity identity() {
+        return new ServerIdentity(
+                ServerIdentity.id(profile.serverUuid(), profile.serverId()),
+                executed.isEmpty() ? Optional.empty() : Optional.of(GtidSet.parse(executed)));
+    }
+
+    /** A failed observation with this record in place of the last good probe. Positions stay unknown. */
+    public Observation complete(Observation failed) {
+        return new Observation(
+                key,
+                Optional.of(toInstance()),
+                failed.lastAttempted(),
+                failed.lastChecked(),
+                Optional.of(seenAt),
+                failed.partialSuccess(),
+                failed.failure(),
+                failed.failingSince(),
+                failed.failedAttempts(),
+                failed.latency());
+    }
+
+    private Instance toInstance() {
+        return new Instance(
+                key,
+                profile.alias(),
+                profile.serverId(),
+                profile.serverUuid(),
+                ServerVersion.parse(profile.version(), profile.versionComment()),
+                Duration.ZERO,
+                profile.isReadOnly(),
+                false,
+                profile.logging().toBinaryLog(),
+                new GtidState(profile.logging().gtidMode(), Optional.empty(), Optional.empty(), Optional.empty()),
+                profile.links().stream().map(Link::toChannel).toList(),
+                ReplicationLag.UNKNOWN,
+                profile.semiSync().toSemiSync(),
+                profile.group(),
+                new TreeSet<>(),
+                profile.place(),
+                Optional.empty(),
+                profile.clusterAlias(),
+                profile.clusterDomain(),
+                profile.logging().usesPseudoGtid(),
+                false,
+                Hindrances.NONE);
+    }
+}

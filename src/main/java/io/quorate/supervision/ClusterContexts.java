@@ -1,0 +1,53 @@
+package io.quorate.supervision;
+
+import io.quorate.analysis.ClusterContext;
+import io.quorate.model.InstanceKey;
+import io.quorate.model.LastKnownServer;
+import io.quorate.model.Member;
+import io.quorate.model.Topology;
+import io.quorate.statemachine.ClusterBook;
+import io.quorate.statemachine.ClusterState;
+import io.quorate.statemachine.ServerStatuses;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Function;
+import java.util.stream.Stream;
+
+/** Collects what the analysis needs to know of a cluster beyond one topology. */
+final class ClusterContexts {
+
+    private ClusterContexts() {}
+
+    /** @param members finds a server in any topology */
+    static ClusterContext of(Topology topology, ClusterState state, Function<InstanceKey, Optional<Member>> members) {
+        List<Member> elsewhere = Stream.concat(
+                        recorded(topology, state.clusters()),
+                        replaced(topology, state.recoveries().servers()))
+                .distinct()
+                .filter(key -> topology.member(key).isEmpty())
+                .flatMap(key -> members.apply(key).stream())
+                .toList();
+        return new ClusterContext(
+                elsewhere,
+                key -> Optional.ofNullable(state.fleet().lastKnown().get(key)).map(LastKnownServer::identity));
+    }
+
+    /** Leaves out servers that have become the primary of a cluster with another ID. */
+    private static Stream<InstanceKey> recorded(Topology topology, ClusterBook clusters) {
+        return clusters.of(topology.name()).stream()
+                .flatMap(cluster -> cluster.members().stream()
+                        .filter(key -> topology.member(key).isEmpty())
+                        .filter(key -> clusters.named(key.toString())
+                                .map(own -> own.id().equals(cluster.id()))
+                                .orElse(true)));
+    }
+
+    /** A fenced server belongs to its successor's cluster for as long as the fence lasts. */
+    private static Stream<InstanceKey> replaced(Topology topology, ServerStatuses statuses) {
+        return statuses.all().stream()
+                .filter(status -> topology.member(status.key()).isPresent()
+                        || topology.member(status.primary()).isPresent())
+                .filter(status -> statuses.isFenced(status.key()))
+                .flatMap(status -> Stream.of(status.key(), status.primary()));
+    }
+}

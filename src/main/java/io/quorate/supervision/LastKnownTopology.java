@@ -1,0 +1,108 @@
+package io.quorate.supervision;
+
+import io.quorate.log.ReplicatedLog;
+import io.quorate.model.Instance;
+import io.quorate.model.InstanceKey;
+import io.quorate.model.LastKnownServer;
+import io.quorate.model.Observation;
+import io.quorate.statemachine.ClusterState;
+import io.quorate.statemachine.FleetChange;
+import io.quorate.statemachine.FleetState;
+import io.quorate.statemachine.Formats;
+import java.time.Instant;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.BiFunction;
+import java.util.function.Consumer;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Keeps the last known topology in the replicated state, and supplies it for servers that this process has never reached.
+ * The leader writes a server only when it changed, one batch at a time. Thread-safe.
+ */
+public final class LastKnownTopology {
+
+    private static final Logger LOG = LoggerFactory.getLogger(LastKnownTopology.class);
+    private static final int BATCH = 50;
+
+    private final ReplicatedLog log;
+    private final BiFunction<Instance, Instant, LastKnownServer> describe;
+    private final Consumer<LastKnownServer> restore;
+    private final Map<InstanceKey, LastKnownServer> pending = new ConcurrentHashMap<>();
+    private final AtomicBoolean isWriting = new AtomicBoolean();
+    private volatile FleetState applied = FleetState.EMPTY;
+
+    /**
+     * @param describe makes the record of a probed server
+     * @param restore given each stored record
+     */
+    public LastKnownTopology(
+            ReplicatedLog log,
+            BiFunction<Instance, Instant, LastKnownServer> describe,
+            Consumer<LastKnownServer> restore) {
+        this.log = log;
+        this.describe = describe;
+        this.restore = restore;
+    }
+
+    /** To be called with the state at the start and with each later one. */
+    @SuppressWarnings("ReferenceEquality") // an unchanged part of the state is the same object
+    public void onApplied(ClusterState state) {
+        FleetState before = applied;
+        if (state.fleet() != before) {
+            applied = state.fleet();
+            state.fleet().recordedSince(before).forEach(restore);
+            write();
+        }
+    }
+
+    /** Records a good probe, or completes a failed one that has no earlier probe. */
+    public Observation observe(Observation seen) {
+        LastKnownServer stored = log.state().fleet().lastKnown().get(seen.key());
+        if (seen.instance().isEmpty()) {
+            return stored != null && seen.failure().isPresent() ? stored.complete(seen) : seen;
+        }
+        Instance server = seen.instance().get();
+        if (seen.isLastCheckValid() && server.key().equals(seen.key())) {
+            LastKnownServer current = describe.apply(server, seen.lastSeen().orElseThrow());
+            if ((stored == null || current.differsFrom(stored))
+                    && log.leadership().isLeader()
+                    && log.supports(Formats.V2)) {
+                pending.put(seen.key(), current);
+                write();
+            } else {
+                pending.remove(seen.key());
+            }
+        }
+        return seen;
+    }
+
+    /** A server is probed before its discovery is committed, and waits here until then. The next probe repeats a failed write. */
+    private void write() {
+        if (pending.isEmpty() || !isWriting.compareAndSet(false, true)) {
+            return;
+        }
+        Set<InstanceKey> known = log.state().fleet().known();
+        List<LastKnownServer> batch = pending.values().stream()
+                .filter(server -> known.contains(server.key()))
+                .limit(BATCH)
+                .toList();
+        if (batch.isEmpty()) {
+            isWriting.set(false);
+            return;
+        }
+        batch.forEach(server -> pending.remove(server.key(), server));
+        log.propose(new FleetChange.RecordServers(batch)).whenComplete((outcome, failure) -> {
+            if (failure != null) {
+                LOG.warn("Failed to store the last known topology: {}", failure.getMessage());
+                pending.clear();
+            }
+            isWriting.set(false);
+            write();
+        });
+    }
+}

@@ -1,0 +1,126 @@
+package io.quorate.supervision;
+
+import io.quorate.analysis.ForcedReconnect;
+import io.quorate.model.InstanceKey;
+import io.quorate.model.ReplicationChannel;
+import io.quorate.model.ThreadState;
+import io.quorate.mysql.ReplicationThreads;
+import io.quorate.mysql.ServerException;
+import io.quorate.mysql.ServerGateway;
+import io.quorate.mysql.ServerGateways;
+import io.quorate.statemachine.RecoveryHistory;
+import java.time.Duration;
+import java.util.Optional;
+import java.util.function.Supplier;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * One forced reconnect of a replica. If it is interrupted, it is run again until the I/O thread is started and
+ * {@code replica_net_timeout} is restored. Blocks; used by one thread at a time.
+ */
+final class ReplicaReconnect {
+
+    private static final Logger LOG = LoggerFactory.getLogger(ReplicaReconnect.class);
+
+    /** How long a source may take to answer a replica that reconnects. */
+    private static final Duration CONNECT_LIMIT = Duration.ofSeconds(1);
+
+    /** Whether replicas may be connected to a source. */
+    enum Permission {
+        GRANTED,
+        /** A running recovery may rely on stopped I/O threads. */
+        LATER,
+        /** The source was replaced: a replica would acknowledge its commits. */
+        NEVER;
+
+        static Permission of(RecoveryHistory history, InstanceKey source) {
+            if (history.recoveries().stream()
+                    .anyMatch(r -> r.isRunning() && r.failure().key().equals(source))) {
+                return LATER;
+            }
+            return history.servers().isFenced(source) ? NEVER : GRANTED;
+        }
+    }
+
+    private final ServerGateways gateways;
+    private final ServerGateway replica;
+    private final ReplicationChannel channel;
+    private final Supplier<Permission> permission;
+    private volatile boolean isUnfinished;
+
+    ReplicaReconnect(
+            ServerGateways gateways, InstanceKey replica, ReplicationChannel channel, Supplier<Permission> permission) {
+        this.gateways = gateways;
+        this.replica = gateways.forOperations(replica);
+        this.channel = channel;
+        this.permission = permission;
+    }
+
+    InstanceKey source() {
+        return channel.source();
+    }
+
+    /** Whether the I/O thread may still be stopped, or the timeout lowered. */
+    boolean isUnfinished() {
+        return isUnfinished;
+    }
+
+    ForcedReconnect.Result run() {
+        try (replica) {
+            return attempt();
+        } catch (ServerException e) {
+            LOG.warn("Forced reconnect of {} to {} failed: {}", replica.key(), source(), e.getMessage());
+            return ForcedReconnect.Result.INCONCLUSIVE;
+        }
+    }
+
+    private ForcedReconnect.Result attempt() throws ServerException {
+        replica.restoreNetTimeout();
+        Optional<ReplicationChannel> before = readChannel();
+        if (before.isEmpty() || permission.get() == Permission.NEVER) {
+            isUnfinished = false;
+            return ForcedReconnect.Result.INCONCLUSIVE;
+        }
+        if (permission.get() != Permission.GRANTED || (!isUnfinished && mustBeLeftAlone(before.get()))) {
+            return ForcedReconnect.Result.INCONCLUSIVE;
+        }
+        stop();
+        // Stopping can take a minute, in which a recovery may have started.
+        if (permission.get() != Permission.GRANTED) {
+            return ForcedReconnect.Result.INCONCLUSIVE;
+        }
+        boolean isConnected = replica.reconnectReplication(channel.name(), CONNECT_LIMIT);
+        isUnfinished = false;
+        LOG.info("{} {} its source", replica.key(), isConnected ? "is connected again to" : "could not connect to");
+        return isConnected
+                ? ForcedReconnect.Result.CONNECTED
+                : readChannel()
+                        .map(after -> ForcedReconnect.resultOf(after, gateways.isUnresolved(source())))
+                        .orElse(ForcedReconnect.Result.INCONCLUSIVE);
+    }
+
+    /** An operator stopped it since the last probe; or DNS is down, and the replica could not connect to a healthy source. */
+    private boolean mustBeLeftAlone(ReplicationChannel now) {
+        return now.ioThread() == ThreadState.STOPPED || gateways.isUnresolved(replica.key());
+    }
+
+    private void stop() throws ServerException {
+        try {
+            replica.stopReplication(channel.name(), ReplicationThreads.IO);
+            isUnfinished = true;
+        } catch (ServerException e) {
+            if (e.failure().isUnreachable()) {
+                // The statement may still take effect.
+                isUnfinished = true;
+            }
+            throw e;
+        }
+    }
+
+    private Optional<ReplicationChannel> readChannel() throws ServerException {
+        return replica.readStatus()
+                .channel(channel.name())
+                .filter(now -> now.source().equals(source()));
+    }
+}

@@ -1,0 +1,39 @@
+package io.quorate.analysis;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.quorate.model.InstanceKey;
+import io.quorate.model.Topologies;
+import io.quorate.model.Topology;
+import java.time.Instant;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+
+class WaitingReplicasTest {
+
+    /** What a node that forced nothing itself reconnects, some seconds after the source's return. */
+    private static List<InstanceKey> reconnected(String outage, String replica, int seconds) {
+        Topology back = Topologies.parse("db1\n+ db2 " + replica);
+        AnalysisMemory memory = AnalysisMemory.startingAt(Instant.EPOCH)
+                .after(Topologies.parse("db1 failing=2s " + outage + "\n+ db2", Topologies.NOW.minusSeconds(4)))
+                .after(Topologies.parse(
+                        "db1 failing=4s " + outage + "\n+ db2 " + replica, Topologies.NOW.minusSeconds(2)))
+                .after(back);
+        return WaitingReplicas.of(back, memory, Topologies.NOW.plusSeconds(seconds)).stream()
+                .flatMap(action -> action.targets().stream())
+                .toList();
+    }
+
+    @Test
+    void aReplicaThatFailedDuringAStallIsReconnectedForAWhile() {
+        assertThat(reconnected("timeout", "io-error", 0)).containsExactly(Topologies.key("db2"));
+        assertThat(reconnected("timeout", "io-error", 20)).isEmpty();
+    }
+
+    @Test
+    void otherReplicasAreLeftAlone() {
+        assertThat(reconnected("refused", "io-error", 0)).isEmpty();
+        assertThat(reconnected("timeout", "io-error io-stopped", 0)).isEmpty();
+        assertThat(reconnected("timeout", "mariadb io-error sql-stopped", 0)).isEmpty();
+    }
+}

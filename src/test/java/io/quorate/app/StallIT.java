@@ -1,0 +1,143 @@
+package io.quorate.app;
+
+import static io.quorate.app.FailoverFixture.waiting;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.quorate.model.Instance;
+import io.quorate.model.ReplicationChannel;
+import io.quorate.sandbox.Lossless;
+import io.quorate.sandbox.SandboxServer;
+import io.quorate.sandbox.ServerDistribution;
+import io.quorate.sandbox.ServerSpec;
+import io.quorate.sandbox.TestServers;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import org.junit.jupiter.api.Test;
+
+/** A primary that stalls keeps its role, and its replicas do not have to wait out their connect retry of 60 s. */
+class StallIT {
+
+    private static final Duration BEFORE_THE_NEXT_RETRY = Duration.ofSeconds(30);
+
+    @Test
+    void errorsFromAnEarlierRestartDoNotConfirmAFailure() {
+        try (FailoverFixture fixture = FailoverFixture.start(
+                ServerDistribution.MYSQL_8_0,
+                builder -> builder.primary(ServerSpec::behindLink).replicas(2),
+                Map.of("PrimaryStallSeconds", 0, "InstancePollSeconds", 1))) {
+            SandboxServer primary = fixture.primary();
+            restartInDowntime(fixture);
+            primary.execute("INSERT INTO " + WriteLoad.TABLE + " VALUES (2000000000)");
+
+            primary.link().orElseThrow().stallAllBut("repl");
+
+            fixture.awaitFailingFor(primary, Duration.ofSeconds(3));
+            fixture.assertNothingWasDone();
+            awaitRow(fixture, 2_000_000_000);
+        }
+    }
+
+    @Test
+    void aPrimaryThatDiesWhileItsReplicasWaitToRetryIsReplaced() {
+        try (FailoverFixture fixture = FailoverFixture.start(
+                TestServers.failoverVersions().get(0),
+                builder -> builder.replicas(2),
+                Map.of("InstancePollSeconds", 1))) {
+            restartInDowntime(fixture);
+
+            fixture.primary().kill();
+
+            waiting("a recovery starts")
+                    .atMost(BEFORE_THE_NEXT_RETRY)
+                    .until(() -> !fixture.recoveries().isEmpty());
+            fixture.aftermathOf(fixture.awaitRecovery()).isFollowedByAll();
+        }
+    }
+
+    @Test
+    void anAsynchronousPrimaryOutlastsAShortStall() {
+        try (FailoverFixture fixture =
+                FailoverFixture.start(ServerDistribution.MYSQL_8_0, builder -> builder.replicas(2))) {
+            stall(fixture, () -> fixture.awaitFailingFor(fixture.primary(), Duration.ofSeconds(4)));
+        }
+    }
+
+    @Test
+    void semiSyncCommitsContinueAfterAStallWithinTheConfirmationWindow() {
+        try (FailoverFixture fixture = semiSync(ServerDistribution.MYSQL_9, Map.of("FailureConfirmationSeconds", 15))) {
+            stall(fixture, () -> fixture.awaitFailingFor(fixture.primary(), Duration.ofSeconds(4)));
+        }
+    }
+
+    @Test
+    void replicasWhoseForcedReconnectFailedResumeWithThePrimary() {
+        try (FailoverFixture fixture =
+                semiSync(ServerDistribution.MARIADB_11_4, Map.of("FailureConfirmationAttempts", 1000))) {
+            List<SandboxServer> replicas = fixture.servers().replicas();
+            stall(
+                    fixture,
+                    () -> waiting("the forced reconnects fail")
+                            .until(() -> replicas.stream().allMatch(replica -> isWaitingToRetry(fixture, replica))));
+            waiting("the timeout is restored")
+                    .untilAsserted(() -> assertThat(replicas)
+                            .allSatisfy(replica -> assertThat(replica.queryOne("SELECT @@global.slave_net_timeout"))
+                                    .contains("60")));
+        }
+    }
+
+    private static FailoverFixture semiSync(ServerDistribution distribution, Map<String, ?> settings) {
+        FailoverFixture fixture = FailoverFixture.start(
+                distribution, builder -> builder.replicas(2).with(Lossless.options(distribution)), settings);
+        Lossless.await(fixture.primary(), true);
+        fixture.operator().command("discover/" + path(fixture.primary()));
+        return fixture;
+    }
+
+    private static void stall(FailoverFixture fixture, Runnable meanwhile) {
+        fixture.awaitRows(10);
+        fixture.primary().pause();
+        try {
+            meanwhile.run();
+        } finally {
+            fixture.primary().resume();
+        }
+        fixture.assertNothingWasDone();
+        awaitRow(fixture, fixture.load().acknowledged() + 10);
+        fixture.assertNothingWasDone();
+    }
+
+    private static void restartInDowntime(FailoverFixture fixture) {
+        SandboxServer primary = fixture.primary();
+        fixture.load().stop();
+        fixture.operator().downtime(primary.key(), "restart");
+        primary.kill();
+        primary.start();
+        primary.execute("SET GLOBAL read_only = OFF");
+        fixture.awaitRounds(1);
+        waiting("the primary is back and its replicas wait to retry")
+                .until(() -> fixture.member(primary).isLastCheckValid()
+                        && fixture.servers().replicas().stream()
+                                .allMatch(replica -> isWaitingToRetry(fixture, replica)));
+        fixture.operator().command("end-downtime/" + path(primary));
+    }
+
+    private static boolean isWaitingToRetry(FailoverFixture fixture, SandboxServer replica) {
+        return fixture.member(replica)
+                .instance()
+                .flatMap(Instance::channel)
+                .filter(ReplicationChannel::isFailingToConnect)
+                .isPresent();
+    }
+
+    private static void awaitRow(FailoverFixture fixture, long row) {
+        waiting("all replicas have row " + row)
+                .atMost(BEFORE_THE_NEXT_RETRY)
+                .until(() -> fixture.servers().replicas().stream()
+                        .allMatch(replica -> Inspection.of(replica).hasRow(row)));
+    }
+
+    private static String path(SandboxServer server) {
+        return server.key().host() + "/" + server.key().port();
+    }
+}

@@ -1,0 +1,97 @@
+package io.quorate.mysql;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.quorate.model.Instance;
+import io.quorate.model.InstanceKey;
+import io.quorate.model.LastKnownServer;
+import io.quorate.model.ProbeFailure;
+import io.quorate.sandbox.SandboxServer;
+import io.quorate.sandbox.ServerDistribution;
+import java.net.InetAddress;
+import java.net.UnknownHostException;
+import java.nio.file.Files;
+import java.time.Duration;
+import java.time.Instant;
+import java.time.InstantSource;
+import java.util.List;
+import java.util.Map;
+import org.junit.jupiter.api.Test;
+
+/** A real server whose name disappears from a mock name service. */
+class LastKnownAddressIT {
+
+    private volatile boolean resolves = true;
+
+    private final NameService names = new NameService() {
+        @Override
+        public String canonicalName(String host, Duration limit) {
+            return host;
+        }
+
+        @Override
+        public List<InetAddress> addresses(String host, Duration limit) throws UnknownHostException {
+            if (!resolves) {
+                throw new UnknownHostException(host);
+            }
+            return List.of(InetAddress.getLoopbackAddress());
+        }
+    };
+
+    @Test
+    void theLastAddressTellsADnsOutageFromADeath() throws Exception {
+        try (ServerLab lab = new ServerLab()) {
+            lab.require(ServerDistribution.MYSQL_8_0);
+            SandboxServer server =
+                    lab.sandbox().topology(ServerDistribution.MYSQL_8_0).start().primary();
+            InstanceKey key = new InstanceKey("db1.invalid", server.port());
+            JdbcServerGateways running = node();
+            LastKnownServer stored = running.remember(probe(running, key), Instant.EPOCH);
+            JdbcServerGateways restarted = node();
+            restarted.restore(stored);
+
+            resolves = false;
+            assertThat(probe(running, key).serverUuid())
+                    .isEqualTo(stored.identity().id());
+            assertThat(probe(restarted, key).serverUuid())
+                    .isEqualTo(stored.identity().id());
+            assertThat(running.isUnresolved(key)).isTrue();
+            assertFails(node(), key, ProbeFailure.Kind.UNKNOWN_HOST);
+
+            server.kill();
+            assertFails(running, key, ProbeFailure.Kind.REFUSED);
+
+            // A server with another UUID takes the address.
+            Files.delete(server.dataFolder().resolve("auto.cnf"));
+            server.start();
+            assertFails(running, key, ProbeFailure.Kind.REFUSED);
+            resolves = true;
+            assertThat(probe(running, key).serverUuid())
+                    .isNotEqualTo(stored.identity().id());
+        }
+    }
+
+    private JdbcServerGateways node() {
+        Settings settings = ServerLab.settings();
+        return new JdbcServerGateways(
+                settings,
+                key -> List.of(new Accounts.Account(settings.user(), settings.password())),
+                Map::of,
+                names,
+                InstantSource.system());
+    }
+
+    private static Instance probe(ServerGateways gateways, InstanceKey key) throws ServerException {
+        try (ServerGateway gateway = gateways.forOperations(key)) {
+            return gateway.probe();
+        }
+    }
+
+    private static void assertFails(ServerGateways gateways, InstanceKey key, ProbeFailure.Kind kind) {
+        assertThatThrownBy(() -> probe(gateways, key))
+                .isInstanceOfSatisfying(
+                        ServerException.class,
+                        e -> assertThat(e.failure().kind()).isEqualTo(kind));
+    }
+}

@@ -1,0 +1,85 @@
+package io.quorate.supervision;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.quorate.analysis.AnalysisMemory;
+import io.quorate.analysis.AnalysisSettings;
+import io.quorate.analysis.Analyzer;
+import io.quorate.analysis.Diagnosis;
+import io.quorate.analysis.DiagnosisCode;
+import io.quorate.model.Instance;
+import io.quorate.model.InstanceKey;
+import io.quorate.model.LastKnownServer;
+import io.quorate.model.Member;
+import io.quorate.model.Topologies;
+import io.quorate.model.Topology;
+import io.quorate.statemachine.ClusterChange;
+import io.quorate.statemachine.ClusterState;
+import io.quorate.statemachine.FleetChange;
+import java.time.Instant;
+import java.util.List;
+import java.util.Set;
+import java.util.TreeSet;
+import org.junit.jupiter.api.Test;
+
+/** Diagnoses that need more than one topology, or the stored state. */
+class ClusterContextsTest {
+
+    private static final InstanceKey DB1 = Topologies.key("db1");
+
+    private ClusterState state = new ClusterChange.Identify(
+                    DB1.toString(),
+                    "c-1",
+                    "shop",
+                    new TreeSet<>(Set.of(DB1, Topologies.key("db2"), Topologies.key("db3"))))
+            .applyTo(ClusterState.EMPTY)
+            .state();
+
+    private Diagnosis diagnose(String drawing, String elsewhere) {
+        AnalysisMemory memory = AnalysisMemory.startingAt(Topologies.NOW.minusSeconds(30));
+        for (Instant at : List.of(Topologies.NOW.minusSeconds(5), Topologies.NOW)) {
+            Topology seen = Topologies.parse(at.equals(Topologies.NOW) ? drawing : drawing.replace("io-error", ""), at);
+            memory = memory.after(seen, ClusterContexts.of(seen, state, Topologies.parse(elsewhere, at)::member));
+        }
+        Topology topology = Topologies.parse(drawing);
+        return Analyzer.examine(
+                topology.member(DB1).orElseThrow(),
+                topology,
+                AnalysisSettings.DEFAULT.recoveringNonWritable(true),
+                memory,
+                Topologies.NOW);
+    }
+
+    @Test
+    void findsASecondWritablePrimaryOfTheSameClusterOnly() {
+        assertThat(diagnose("db1\n+ db2", "db3").code()).isEqualTo(DiagnosisCode.MULTIPLE_WRITABLE_PRIMARIES);
+        for (String harmless : List.of("db3 read-only", "db3 refused", "db9")) {
+            assertThat(diagnose("db1\n+ db2", harmless).code()).as(harmless).isEqualTo(DiagnosisCode.NO_PROBLEM);
+        }
+    }
+
+    @Test
+    void noRecoveryAddsASecondWriter() {
+        for (String failure : List.of("db1 read-only\n+ db2", "db1 refused failing=20s seen=1h\n+ db2 io-error")) {
+            assertThat(diagnose(failure, "db3").isActionable()).as(failure).isFalse();
+            assertThat(diagnose(failure, "db3 read-only").isActionable())
+                    .as(failure)
+                    .isTrue();
+        }
+    }
+
+    @Test
+    void noticesAPrimaryThatWasReinitializedWhileTheNodeWasDown() {
+        Instance before =
+                Topologies.parse("db1").member(DB1).flatMap(Member::instance).orElseThrow();
+        state = new FleetChange.Discover(new TreeSet<>(Set.of(DB1)))
+                .applyTo(state)
+                .state();
+        state = new FleetChange.RecordServers(List.of(LastKnownServer.of(before, Instant.EPOCH, List.of(), List.of())))
+                .applyTo(state)
+                .state();
+
+        assertThat(diagnose("db1 gtid=none\n+ db2", "db9").code()).isEqualTo(DiagnosisCode.PRIMARY_IDENTITY_CHANGED);
+        assertThat(diagnose("db1 gtid=none\n+ db2 gtid=none", "db9").code()).isEqualTo(DiagnosisCode.NO_PROBLEM);
+    }
+}

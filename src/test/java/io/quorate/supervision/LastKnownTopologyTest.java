@@ -1,0 +1,62 @@
+package io.quorate.supervision;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.quorate.model.InstanceKey;
+import io.quorate.model.LastKnownServer;
+import io.quorate.model.Observation;
+import io.quorate.model.Topologies;
+import io.quorate.readmodel.FakeLog;
+import io.quorate.statemachine.FleetChange;
+import io.quorate.statemachine.StateCodec;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Set;
+import java.util.TreeSet;
+import org.junit.jupiter.api.Test;
+
+class LastKnownTopologyTest {
+
+    private static final InstanceKey DB2 = Topologies.key("db2");
+
+    private final FakeLog log = new FakeLog();
+    private final List<LastKnownServer> restored = new ArrayList<>();
+    private final LastKnownTopology topology = new LastKnownTopology(
+            log, (server, at) -> LastKnownServer.of(server, at, List.of("127.0.0.9"), List.of()), restored::add);
+
+    private Observation observe(String drawing) {
+        return topology.observe(
+                Topologies.parse(drawing).member(DB2).orElseThrow().observation());
+    }
+
+    private void discover() {
+        log.propose(new FleetChange.Discover(new TreeSet<>(Set.of(DB2))));
+        topology.onApplied(log.state());
+    }
+
+    @Test
+    void writesOnlyChangesOfRoleAndSettings() {
+        discover();
+        observe("db1\n+ db2");
+        observe("db1\n+ db2 gtid=1-2000 io-error");
+        assertThat(log.proposed()).hasSize(2);
+        observe("db2");
+        observe("db2 gtid=1-3000");
+        assertThat(log.proposed()).hasSize(3);
+    }
+
+    @Test
+    void anUnreachableServerKeepsItsPlaceUntilItIsForgotten() {
+        observe("db1\n+ db2");
+        discover();
+        topology.onApplied(StateCodec.decodeState(StateCodec.encode(log.state())));
+
+        Observation failed = observe("db2 never-probed refused");
+        assertThat(failed.above()).contains(Topologies.key("db1"));
+        assertThat(failed.isLastCheckValid()).isFalse();
+        assertThat(restored).flatExtracting(LastKnownServer::addresses).containsExactly("127.0.0.9");
+
+        log.propose(new FleetChange.Forget(List.of(DB2), Topologies.NOW));
+        assertThat(observe("db2 never-probed refused").instance()).isEmpty();
+    }
+}

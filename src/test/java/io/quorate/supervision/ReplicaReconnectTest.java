@@ -1,0 +1,64 @@
+package io.quorate.supervision;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.quorate.analysis.ForcedReconnect;
+import io.quorate.model.Instance;
+import io.quorate.model.InstanceKey;
+import io.quorate.model.Member;
+import io.quorate.model.ProbeFailure;
+import io.quorate.model.Topologies;
+import io.quorate.model.Topology;
+import io.quorate.operations.run.FakeServer;
+import io.quorate.operations.run.FakeServers;
+import io.quorate.supervision.ReplicaReconnect.Permission;
+import org.junit.jupiter.api.Test;
+
+class ReplicaReconnectTest {
+
+    private static final InstanceKey DB2 = Topologies.key("db2");
+
+    private final Topology topology = Topologies.parse("db1\n+ db2");
+    private final FakeServers servers = FakeServers.of(topology);
+    private final FakeServer replica = servers.server("db2");
+    private Permission permission = Permission.GRANTED;
+    private final ReplicaReconnect reconnect = new ReplicaReconnect(
+            servers,
+            DB2,
+            topology.member(DB2)
+                    .flatMap(Member::instance)
+                    .flatMap(Instance::channel)
+                    .orElseThrow(),
+            () -> permission);
+
+    @Test
+    void aThreadThatAnOperatorStoppedStaysStopped() {
+        replica.stopReceiving();
+        assertThat(reconnect.run()).isEqualTo(ForcedReconnect.Result.INCONCLUSIVE);
+        assertThat(replica.isIoRunning()).isFalse();
+        assertThat(reconnect.isUnfinished()).isFalse();
+    }
+
+    @Test
+    void anInterruptedReconnectStartsTheThreadLater() {
+        replica.failOn("start", ProbeFailure.Kind.TIMEOUT);
+        reconnect.run();
+        assertThat(reconnect.isUnfinished()).isTrue();
+
+        replica.mend("start");
+        assertThat(reconnect.run()).isEqualTo(ForcedReconnect.Result.CONNECTED);
+        assertThat(reconnect.isUnfinished()).isFalse();
+    }
+
+    @Test
+    void noThreadIsStartedTowardsASourceThatARecoveryReplaces() {
+        replica.before("stop", () -> permission = Permission.LATER);
+        reconnect.run();
+        assertThat(reconnect.isUnfinished()).isTrue();
+
+        permission = Permission.NEVER;
+        reconnect.run();
+        assertThat(reconnect.isUnfinished()).isFalse();
+        assertThat(replica.calls()).doesNotContain("start IO");
+    }
+}
