@@ -4,10 +4,11 @@
 -->
 <configuration>
   <statusListener class="ch.qos.logback.core.status.NopStatusListener"/>
+  <conversionRule conversionWord="escapedMessage" converterClass="io.quorate.app.EscapedMessage"/>
   <appender name="console" class="ch.qos.logback.core.ConsoleAppender">
     <target>System.err</target>
     <encoder>
-      <pattern>%d{yyyy-MM-dd HH:mm:ss.SSS} %-5level %logger{0} %msg%n${QUORATE_LOG_TRACES:-%nopex}</pattern>
+      <pattern>%d{yyyy-MM-dd HH:mm:ss.SSS} %-5level %logger{0} %escapedMessage%n${QUORATE_LOG_TRACES:-%nopex}</pattern>
     </encoder>
   </appender>
   <logger name="akka" level="WARN"/>

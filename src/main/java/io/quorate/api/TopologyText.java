@@ -4,6 +4,7 @@ import io.quorate.model.Condition;
 import io.quorate.model.Instance;
 import io.quorate.model.InstanceKey;
 import io.quorate.model.Member;
+import io.quorate.model.Printable;
 import io.quorate.model.SemiSync;
 import io.quorate.model.Thresholds;
 import io.quorate.model.Topology;
@@ -169,6 +170,7 @@ public final class TopologyText {
     private static String tags(Member member) {
         return member.annotations().tags().entrySet().stream()
                 .map(tag -> tag.getValue().isEmpty() ? tag.getKey() : tag.getKey() + "=" + tag.getValue())
+                .map(Printable::line)
                 .collect(Collectors.joining(","));
     }
 }

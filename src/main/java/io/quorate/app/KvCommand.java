@@ -3,9 +3,11 @@ package io.quorate.app;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import io.quorate.app.kv.KvAddresses;
 import io.quorate.app.kv.KvOptions;
+import io.quorate.app.kv.PeerCheck;
 import io.quorate.config.Configuration;
 import io.quorate.config.ConfigurationLoader;
 import io.quorate.config.LoadResult;
+import io.quorate.config.SecurityChecks;
 import io.quorate.config.Surroundings;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -14,6 +16,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.Callable;
+import java.util.stream.Stream;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
@@ -36,9 +39,11 @@ final class KvCommand implements Callable<Integer> {
 
     @Override
     public Integer call() throws IOException {
-        List<String> join = options.join();
+        Configuration given = valid(load(options.configFiles()));
+        List<String> join = options.join(new PeerCheck(given)::isInCluster);
         Path folder = folder();
-        Configuration configuration = configuration(folder, join);
+        Configuration configuration = configuration(folder, join, given.flag("UseSSL"));
+        SecurityChecks.of(configuration).forEach(spec.commandLine().getErr()::println);
         Node node = Node.start(configuration, Duties.KEYS_ONLY);
         NodeProcess process = NodeProcess.of(node, () -> leave(folder));
         PeersKeeper.start(node, options.folder());
@@ -71,7 +76,7 @@ final class KvCommand implements Callable<Integer> {
         }
     }
 
-    private Configuration configuration(Path folder, List<String> join) throws IOException {
+    private Configuration configuration(Path folder, List<String> join, boolean usesTls) throws IOException {
         KvAddresses addresses = options.addresses();
         Map<String, Object> values = new LinkedHashMap<>();
         values.put("BackendDB", "sqlite");
@@ -80,13 +85,23 @@ final class KvCommand implements Callable<Integer> {
         values.put("RaftDataDir", folder.toString());
         values.put("NodeId", addresses.nodeId());
         values.put("RaftBind", addresses.raft());
-        values.put("HTTPAdvertise", "http://" + addresses.http());
+        values.put("HTTPAdvertise", (usesTls ? "https://" : "http://") + addresses.reachableHttp());
         values.put("ListenAddress", addresses.listen());
         values.put("RaftJoin", join);
-        Path file = folder.resolve("kv.conf.json");
+        Path file = folder.resolve(KvOptions.GENERATED_CONFIG);
         Files.writeString(
                 file, new ObjectMapper().writerWithDefaultPrettyPrinter().writeValueAsString(values));
-        LoadResult result = new ConfigurationLoader(Surroundings.ofProcess()).load(file);
+        LoadResult result = load(
+                Stream.concat(options.configFiles().stream(), Stream.of(file)).toList());
+        result.warnings().forEach(spec.commandLine().getErr()::println);
+        return valid(result);
+    }
+
+    private static LoadResult load(List<Path> files) {
+        return new ConfigurationLoader(Surroundings.ofProcess()).load(files);
+    }
+
+    private static Configuration valid(LoadResult result) {
         return result.configuration()
                 .orElseThrow(() -> new IllegalArgumentException(result.errors().toString()));
     }

@@ -4,6 +4,7 @@ import akka.Done;
 import akka.actor.CoordinatedShutdown;
 import akka.actor.typed.ActorRef;
 import akka.actor.typed.Behavior;
+import akka.actor.typed.DispatcherSelector;
 import akka.actor.typed.javadsl.ActorContext;
 import akka.actor.typed.javadsl.Behaviors;
 import io.quorate.audit.Audit;
@@ -38,6 +39,7 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 
@@ -193,7 +195,9 @@ final class Root {
 
     private Ports keepingKeys(LiveReadModel readModel) {
         NoServers none = new NoServers();
-        return new Ports(readModel, log, none, none, OperationCommands.NONE, none, clock, keeper.seat(), Audit.NONE);
+        Executor blocking = context.getSystem().dispatchers().lookup(DispatcherSelector.fromConfig("quorate.hook-io"));
+        Audit audit = AuditBook.of(configuration, log, readModel, clock, blocking);
+        return new Ports(readModel, log, none, none, OperationCommands.NONE, none, clock, keeper.seat(), audit);
     }
 
     /** On a thread of the log. */

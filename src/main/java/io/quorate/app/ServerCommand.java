@@ -2,6 +2,7 @@ package io.quorate.app;
 
 import io.quorate.config.Configuration;
 import io.quorate.config.LiveConfiguration;
+import io.quorate.config.SecurityChecks;
 import java.util.Optional;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
@@ -31,6 +32,7 @@ final class ServerCommand implements Callable<Integer> {
         if (configuration.isEmpty()) {
             return 1;
         }
+        SecurityChecks.of(configuration.get()).forEach(spec.commandLine().getErr()::println);
         Node node = Node.start(new LiveConfiguration(configuration.get(), configFiles::read), Duties.ALL);
         NodeProcess process = NodeProcess.of(node, () -> {});
         Signals.on("HUP", node::reload);

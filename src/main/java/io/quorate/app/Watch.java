@@ -150,7 +150,7 @@ final class Watch {
         return new Ports(
                 readModel,
                 log,
-                discovery,
+                new LimitedDiscovery(discovery, executor("quorate.http")),
                 new OperatorRecovery(
                         context.getSystem(),
                         started,
@@ -159,7 +159,7 @@ final class Watch {
                         new OnRequest(new RequestBook(log, clock, keeper.node())),
                         Optional.empty()),
                 operations(discovery, surroundings),
-                hostNames,
+                new ResolvedNames(gateways.resolver(), executor("quorate.http-io")),
                 clock,
                 keeper.seat(),
                 audit,
@@ -204,7 +204,7 @@ final class Watch {
                 context.getSystem(),
                 context.spawn(Operations.create(workshop), "operations"),
                 workshop.rules(),
-                new LiveQuestions(workshop));
+                new LiveQuestions(workshop.runningOn(executor("quorate.http-io"))));
         operator = started;
         return started;
     }

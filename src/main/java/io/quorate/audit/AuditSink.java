@@ -1,5 +1,6 @@
 package io.quorate.audit;
 
+import io.quorate.model.Printable;
 import io.quorate.statemachine.AuditChange.Entry;
 import java.io.IOException;
 
@@ -14,6 +15,6 @@ interface AuditSink {
 
     /** In one line: what people type may contain anything. */
     static String oneLine(String text) {
-        return text.chars().anyMatch(c -> c < ' ') ? text.replaceAll("\\p{Cntrl}+", " ") : text;
+        return Printable.line(text.replaceAll("[\\t\\r\\n]+", " "));
     }
 }

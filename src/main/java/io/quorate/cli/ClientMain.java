@@ -70,7 +70,8 @@ public final class ClientMain {
             return new Runner(terminal, table, Values.of(line, command, environment), line.isCompatible()).run(command);
         } catch (UsageError | NoAnswer | QuorateException e) {
             String pid = isCompatible ? "[" + ProcessHandle.current().pid() + "]" : "";
-            terminal.err().println(environment.program() + pid + ": " + e.getMessage());
+            terminal.err()
+                    .println(environment.program() + pid + ": " + TerminalText.block(String.valueOf(e.getMessage())));
             return e instanceof UsageError && !isCompatible ? MISUSED : FAILED;
         }
     }

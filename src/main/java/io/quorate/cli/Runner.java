@@ -14,6 +14,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.regex.Pattern;
 
 /** Carries out one command: asks, prints, and says how it went. */
@@ -21,6 +22,9 @@ final class Runner {
 
     /** Of many servers that were meant; the node's sentence then names each that stayed, with the reason. */
     private static final Pattern SOME_STAYED = Pattern.compile("; [1-9]\\d* errors: \\[");
+
+    /** Forms whose line breaks are layout. */
+    private static final Set<String> PREFORMATTED = Set.of("document", "json", "json-line", "sql");
 
     private final Terminal terminal;
     private final CommandTable table;
@@ -74,7 +78,7 @@ final class Runner {
             Answer answer = answer(command, client);
             print(lines(command, answer));
             if (!isCompatible && SOME_STAYED.matcher(answer.message()).find()) {
-                terminal.err().println(answer.message());
+                terminal.err().println(TerminalText.line(answer.message()));
             }
             if (command.print().equals("sql")) {
                 return printOn(command, client, answer);
@@ -82,11 +86,11 @@ final class Runner {
             return command.print().equals("readiness") && !ReadinessText.isReady(answer.value()) ? 1 : 0;
         } catch (QuorateException.Refused refused) {
             String message = String.valueOf(refused.getMessage());
-            terminal.err().println(isCompatible ? onOneLine(message) : message);
+            terminal.err().println(TerminalText.line(isCompatible ? onOneLine(message) : message));
             if (command.name().equals("api")) {
-                terminal.out().println(Printing.spaced(refused.document()));
+                terminal.out().println(TerminalText.block(Printing.spaced(refused.document())));
             } else {
-                refused.details().flatMap(this::detail).ifPresent(terminal.out()::println);
+                refused.details().flatMap(this::detail).map(TerminalText::block).ifPresent(terminal.out()::println);
             }
             return 1;
         }
@@ -137,7 +141,7 @@ final class Runner {
             try {
                 lines.addAll(lines(command, answer(command, client)));
             } catch (QuorateException failure) {
-                lines.add(style.paint(String.valueOf(failure.getMessage()), Style.Tone.BAD));
+                lines.add(style.paint(TerminalText.block(String.valueOf(failure.getMessage())), Style.Tone.BAD));
             }
             if (terminal.isInteractive()) {
                 // Home, then whatever is below the new lines goes: no flicker.
@@ -171,32 +175,40 @@ final class Runner {
 
     private List<String> lines(Command command, Answer answer) {
         String output = output();
-        if (isTree(command) && !output.equals("json")) {
-            return new TopologyTree(ClusterTree.of(answer.value()), style, terminal.isUnicode()).lines();
+        if (output.equals("json")) {
+            return List.of(TerminalText.block(JsonTree.indented(answer.value())));
+        }
+        if (isTree(command)) {
+            return new TopologyTree(ClusterTree.of(escaped(answer, "error").value()), style, terminal.isUnicode())
+                    .lines();
         }
         if (values.has(Option.DRY_RUN) && command.canBeShown()) {
-            return output.equals("json")
-                    ? List.of(JsonTree.indented(answer.value()))
-                    : PlanText.lines(
-                            answer, command, style, values.environment().program());
+            return PlanText.lines(
+                    escaped(answer, "Tree"),
+                    command,
+                    style,
+                    values.environment().program());
         }
         String print = isCompatible || command.print().equals("tree") ? command.oldPrint() : command.print();
         return switch (output) {
-            case "json" -> List.of(JsonTree.indented(answer.value()));
             case "table" -> table(command, answer, print);
-            case "text" -> text(answer, print);
-            default -> terminal.isInteractive() ? table(command, answer, print) : text(answer, print);
+            case "text" -> text(command, answer, print);
+            default -> terminal.isInteractive() ? table(command, answer, print) : text(command, answer, print);
         };
     }
 
+    private static Answer escaped(Answer answer, String... multiLineFields) {
+        return new Answer(TerminalText.fields(answer.document(), Set.of(multiLineFields)));
+    }
+
     private List<String> table(Command command, Answer answer, String print) {
+        JsonNode value = escaped(answer).value();
         if (print.equals("policy")) {
-            return PolicyWords.lines(answer.value(), style);
+            return PolicyWords.lines(value, style);
         }
         if (print.equals("readiness")) {
-            return new ReadinessText(style).lines(answer.value());
+            return new ReadinessText(style).lines(value);
         }
-        JsonNode value = answer.value();
         if (value.isArray() && value.isEmpty()) {
             return List.of(style.paint("none", Style.Tone.FAINT));
         }
@@ -204,10 +216,20 @@ final class Runner {
         JsonNode shown = command.kind() == Command.Kind.READ && print.equals("key")
                 ? JsonNodeFactory.instance.arrayNode().add(value)
                 : value;
-        return Tables.of(shown, style).orElseGet(() -> text(answer, print));
+        return Tables.of(shown, style).orElseGet(() -> text(command, answer, print));
     }
 
-    private List<String> text(Answer answer, String print) {
+    private List<String> text(Command command, Answer raw, String print) {
+        if (print.equals("sql") && !terminal.isInteractive()) {
+            // Exported statements are replayed, so every character counts.
+            return Printing.lines(print, raw, "");
+        }
+        if (PREFORMATTED.contains(print) || command.name().startsWith("topology")) {
+            return Printing.lines(print, raw, "").stream()
+                    .map(TerminalText::block)
+                    .toList();
+        }
+        Answer answer = escaped(raw);
         if (print.equals("asked")) {
             return List.of(values.instance().map(Object::toString).orElse(""));
         }

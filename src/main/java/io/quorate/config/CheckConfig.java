@@ -1,6 +1,7 @@
 package io.quorate.config;
 
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Collectors;
 
@@ -20,7 +21,10 @@ public final class CheckConfig {
     /** Checks these files together, each laid over the ones before; with none, those in the usual places. */
     public static Report run(List<Path> files, Surroundings surroundings) {
         ConfigurationLoader loader = new ConfigurationLoader(surroundings);
-        LoadResult result = files.isEmpty() ? loader.loadUsualFiles() : loader.load(files);
+        LoadResult loaded = files.isEmpty() ? loader.loadUsualFiles() : loader.load(files);
+        List<Finding> findings = new ArrayList<>(loaded.findings());
+        loaded.configuration().map(SecurityChecks::of).ifPresent(findings::addAll);
+        LoadResult result = new LoadResult(loaded.configuration(), findings, loaded.files());
         String lines = result.findings().stream()
                 .map(finding -> finding + System.lineSeparator())
                 .collect(Collectors.joining());

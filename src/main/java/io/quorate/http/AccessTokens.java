@@ -5,8 +5,10 @@ import akka.http.javadsl.model.HttpRequest;
 import akka.http.javadsl.model.HttpResponse;
 import akka.http.javadsl.model.headers.RawHeader;
 import io.quorate.api.Envelope;
+import io.quorate.audit.Audit;
 import io.quorate.http.v2.FreshToken;
 import io.quorate.log.ReplicatedLog;
+import io.quorate.statemachine.ClusterState;
 import io.quorate.statemachine.Outcome;
 import io.quorate.statemachine.RegistrationChange.AcquireAccessToken;
 import io.quorate.statemachine.RegistrationChange.GenerateAccessToken;
@@ -18,6 +20,7 @@ import java.time.InstantSource;
 import java.util.HexFormat;
 import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 
 /**
@@ -32,10 +35,18 @@ final class AccessTokens {
     private final InstantSource clock;
     private final Settings settings;
     private final FreshToken fresh;
+    private final Audit audit;
+    private final Optional<GroupSeat> seat;
 
-    AccessTokens(ReplicatedLog log, InstantSource clock, Settings settings) {
+    AccessTokens(Ports ports, Settings settings) {
+        this(ports.log(), ports.clock(), ports.audit(), ports.seat(), settings);
+    }
+
+    AccessTokens(ReplicatedLog log, InstantSource clock, Audit audit, Optional<GroupSeat> seat, Settings settings) {
         this.log = log;
         this.clock = clock;
+        this.audit = audit;
+        this.seat = seat;
         this.settings = settings;
         this.fresh = new FreshToken(settings);
     }
@@ -79,13 +90,41 @@ final class AccessTokens {
     }
 
     /** Gives a cookie and sends the browser to the page; or says why not, with status 200 as a page always did. */
-    CompletionStage<Answer> acquire(HttpRequest request) {
-        String publicToken = new ApiRequest(request, Map.of(), new Caller("", false), "").query("publicToken");
+    CompletionStage<Answer> acquire(HttpRequest request, Caller caller) {
+        String publicToken = new ApiRequest(request, Map.of(), caller, "").query("publicToken");
         String secret = fresh.secret();
-        return log.propose(new AcquireAccessToken(publicToken, digest(secret), clock.instant()))
+        return catchUpOn(publicToken)
+                .thenCompose(done -> exchange(
+                        new AcquireAccessToken(publicToken, digest(secret), clock.instant()),
+                        Callers.direct(request, caller)))
                 .handle((outcome, failure) -> failure == null
                         ? acquired(outcome, publicToken, secret)
                         : refused("the access token cannot be exchanged now: " + Failures.sentence(failure)));
+    }
+
+    /** A follower may not have applied a new token yet. */
+    private CompletionStage<Void> catchUpOn(String publicToken) {
+        return seat.isEmpty() || log.state().registrations().accessTokens().containsKey(publicToken)
+                ? CompletableFuture.completedFuture(null)
+                : seat.get().group().readBarrier();
+    }
+
+    /** Callers without write access get here, so only a usable token reaches the Raft log. */
+    private CompletionStage<Outcome> exchange(AcquireAccessToken change, String by) {
+        ClusterState state = log.state();
+        AccessToken token = state.registrations().accessTokens().get(change.publicToken());
+        Outcome expected = change.applyTo(state).outcome();
+        if (token == null || !(expected instanceof Outcome.Done)) {
+            return CompletableFuture.completedFuture(expected);
+        }
+        return log.propose(change).thenApply(outcome -> {
+            audit.record(
+                    "acquire-access-token",
+                    Optional.empty(),
+                    by,
+                    outcome.fold(id -> "Signed in as " + token.owner(), why -> "failed: " + why));
+            return outcome;
+        });
     }
 
     private Answer acquired(Outcome outcome, String publicToken, String secret) {

@@ -48,6 +48,8 @@ final class ApiHandler {
     private final Optional<ToLeader> toLeader;
     private final FirstLook firstLook;
     private final Audit audit;
+    private final Callers callers;
+    private final CrossSite crossSite;
     private final boolean changesByGet;
     private final Optional<Introduction> introduction;
 
@@ -64,6 +66,8 @@ final class ApiHandler {
         this.toLeader = toLeader;
         this.firstLook = new FirstLook(ports.readModel(), ports.clock());
         this.audit = ports.audit();
+        this.callers = new Callers(ports.seat(), HttpThreads.blocking(system));
+        this.crossSite = new CrossSite(settings.transport().allowedOrigins());
         this.changesByGet = settings.transport().changesByGet();
         this.introduction = settings.identity().map(Introduction::new);
     }
@@ -84,6 +88,9 @@ final class ApiHandler {
             return unread(request, ErrorForm.notFound(request, path, endpoints.methods(path)));
         }
         EndpointTable.Endpoint endpoint = match.get().endpoint();
+        if (endpoint.changes() && crossSite.forbidsChange(request)) {
+            return unread(request, endpoint.errors().crossSite());
+        }
         if (endpoint.changes() && !changesByGet && request.method().equals(HttpMethods.GET)) {
             return unread(request, BY_POST_ONLY);
         }
@@ -97,6 +104,9 @@ final class ApiHandler {
         try {
             id = endpoint.changes() ? RequestIds.of(request) : "";
             asked = new ApiRequest(request, match.get().parameters(), caller, id);
+            if (endpoint.changes() && !endpoint.isNew()) {
+                asked.requireClearDryRun();
+            }
             isOnlyShown = endpoint.changes() && asked.isDryRun();
             isPlanned = endpoint.changes() && asked.planId().isPresent();
         } catch (BadRequest bad) {
@@ -110,7 +120,9 @@ final class ApiHandler {
         }
         CompletionStage<Answer> run = isAskedTooEarly(endpoint) ? ofLeaderOrOwn(asked, endpoint) : run(asked, endpoint);
         CompletionStage<Answer> answer = run.handle((done, failure) -> answer(endpoint, id, done, failure));
-        return endpoint.changes() && !isOnlyShown ? answer.thenApply(done -> takenDown(asked, endpoint, done)) : answer;
+        return endpoint.changes() && !isOnlyShown
+                ? answer.thenCombine(callers.of(request, caller), (done, by) -> takenDown(asked, endpoint, done, by))
+                : answer;
     }
 
     private static Answer answer(
@@ -120,14 +132,14 @@ final class ApiHandler {
                 : endpoint.errors().of(endpoint, id, failure);
     }
 
-    private Answer takenDown(ApiRequest request, EndpointTable.Endpoint endpoint, Answer answer) {
+    private Answer takenDown(ApiRequest request, EndpointTable.Endpoint endpoint, Answer answer, String by) {
         String said = answer.message().isEmpty()
                 ? "status " + answer.response().status().intValue()
                 : answer.message();
         String message = answer.isOk() ? said : "failed: " + said;
         Optional<InstanceKey> about = request.subject()
                 .or(() -> request.has("instance") ? InstanceKey.parse(request.path("instance")) : Optional.empty());
-        audit.record(endpoint.topic(), about, Callers.of(request.http(), request.caller()), message);
+        audit.record(endpoint.topic(), about, by, message);
         return answer;
     }
 

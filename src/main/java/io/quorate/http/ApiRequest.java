@@ -4,6 +4,7 @@ import akka.http.javadsl.model.HttpRequest;
 import akka.http.javadsl.model.Query;
 import akka.http.javadsl.model.Uri;
 import akka.http.scaladsl.model.IllegalUriException;
+import akka.japi.Pair;
 import io.quorate.model.InstanceKey;
 import io.quorate.operations.run.RequestBook;
 import java.nio.charset.StandardCharsets;
@@ -19,6 +20,8 @@ final class ApiRequest {
 
     private static final long LAST_PAGE = 1_000_000;
 
+    private static final Pattern DRY_RUN = Pattern.compile("(?i)dry[-_]?run");
+    private static final Pattern OFF = Pattern.compile("(?i)false|no|off|0");
     private static final Pattern INTEGER = Pattern.compile("-?\\d{1,18}");
 
     private final HttpRequest http;
@@ -60,7 +63,20 @@ final class ApiRequest {
 
     /** What is asked for shall only be shown. */
     boolean isDryRun() {
-        return query("dryRun").equals("true");
+        return parsedQuery().getAll("dryRun").stream()
+                .anyMatch(value -> value.strip().equals("true"));
+    }
+
+    /** Refuses a misspelt dry run, which would otherwise be carried out. */
+    void requireClearDryRun() {
+        for (Pair<String, String> parameter : parsedQuery().toList()) {
+            if (DRY_RUN.matcher(parameter.first()).matches()
+                    && !OFF.matcher(parameter.second()).matches()
+                    && !isDryRun()) {
+                throw new BadRequest("Invalid " + parameter.first() + "=" + parameter.second()
+                        + ": expected dryRun=true or dryRun=false; nothing was changed");
+            }
+        }
     }
 
     /** Only that shall be done which a dry run showed under this id. */

@@ -37,7 +37,7 @@ final class ApiRoutes {
         new PublicationRoutes(ports, lookup, proposals, settings).addTo(table);
         new HistoryRoutes(lookup, proposals).addTo(table);
         new InstanceQuestionRoutes(ports, lookup, settings).addTo(table);
-        new TokenRoutes(new AccessTokens(ports.log(), ports.clock(), settings), proposals).addTo(table);
+        new TokenRoutes(new AccessTokens(ports, settings), proposals).addTo(table);
         AgentRoutes.addTo(table);
         new AuditLogRoutes(ports, lookup).addTo(table);
         new HealthRoutes(ports).addTo(table);

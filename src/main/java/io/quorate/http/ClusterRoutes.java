@@ -127,6 +127,9 @@ final class ClusterRoutes {
 
     private CompletionStage<Answer> setAlias(ApiRequest request) {
         String alias = request.query("alias");
+        Aliases.objection(alias, settings.registering().keyPrefix()).ifPresent(why -> {
+            throw new BadRequest(why);
+        });
         String given = request.path("clusterName").strip();
         // A cluster that nobody has seen yet may be named beforehand, but only as it will be called.
         String name = lookup.find(given).map(ClusterView::name).orElse(given);

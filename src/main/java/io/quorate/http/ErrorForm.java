@@ -22,6 +22,9 @@ interface ErrorForm {
     /** The caller may read only. */
     Answer unauthorized();
 
+    /** A page on another site asked for a change. */
+    Answer crossSite();
+
     /**
      * Anything else.
      *
@@ -43,6 +46,11 @@ interface ErrorForm {
         @Override
         public Answer unauthorized() {
             return Answer.error("Unauthorized");
+        }
+
+        @Override
+        public Answer crossSite() {
+            return Answer.withStatus(403, Envelope.error(CrossSite.REFUSAL));
         }
 
         @Override

@@ -1,13 +1,6 @@
 package io.quorate.http;
 
-import akka.http.javadsl.model.HttpEntities;
 import akka.http.javadsl.model.HttpMethods;
-import akka.http.javadsl.model.HttpResponse;
-import akka.http.javadsl.model.MediaTypes;
-import akka.http.javadsl.model.headers.RawHeader;
-import akka.stream.BoundedSourceQueue;
-import akka.stream.QueueOfferResult;
-import akka.stream.javadsl.Source;
 import akka.util.ByteString;
 import io.quorate.api.Json;
 import io.quorate.api.RecoveryProgressJson;
@@ -21,12 +14,12 @@ import io.quorate.readmodel.ClusterView;
 import io.quorate.readmodel.FleetEvent;
 import io.quorate.readmodel.ReadModel;
 import java.nio.charset.StandardCharsets;
-import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.Executor;
 
 /**
  * What happens, as server-sent events ({@code text/event-stream}) for any number of watching pages. Each event is
@@ -35,9 +28,8 @@ import java.util.concurrent.ConcurrentHashMap;
  */
 final class EventStream implements FleetEvent.Listener {
 
-    private static final int BUFFER = 256;
+    private static final int BUFFER_BYTES = 8 * 1024 * 1024;
     private static final int MOST_CLIENTS = 500;
-    private static final Duration HEARTBEAT = Duration.ofSeconds(5);
 
     /** Comes first: how soon to reconnect, and something to push the headers through proxies. */
     private static final ByteString GREETING = ByteString.fromString("retry: 1000\nevent: hello\ndata: {}\n\n");
@@ -45,14 +37,16 @@ final class EventStream implements FleetEvent.Listener {
     private final RecoveryProgressJson recoveries = new RecoveryProgressJson();
     private volatile Settings settings;
     private final Ports ports;
-    private final Set<BoundedSourceQueue<ByteString>> clients = ConcurrentHashMap.newKeySet();
+    private final EventBuffers buffers;
+    private final Set<EventBuffers.Client> clients = ConcurrentHashMap.newKeySet();
 
     /** What was last told of each cluster: the same again is not told. */
     private final Map<String, Told> told = new ConcurrentHashMap<>();
 
     private record Told(ClusterView cluster, ByteString text) {}
 
-    EventStream(Settings settings, Ports ports) {
+    EventStream(Settings settings, Ports ports, Executor threads) {
+        this.buffers = new EventBuffers(BUFFER_BYTES, threads);
         this.settings = settings;
         this.ports = ports;
     }
@@ -77,25 +71,10 @@ final class EventStream implements FleetEvent.Listener {
     }
 
     private Answer open() {
-        if (clients.size() >= MOST_CLIENTS) {
+        if (buffers.connections() >= MOST_CLIENTS) {
             throw new Rejected(ProblemCode.TOO_MANY_WATCHERS, MOST_CLIENTS + " clients watch the events already");
         }
-        Source<ByteString, ?> events = Source.<ByteString>queue(BUFFER)
-                .mapMaterializedValue(queue -> {
-                    clients.add(queue);
-                    return queue;
-                })
-                // Where nothing happens, nobody would notice otherwise that a client has left.
-                .watchTermination((queue, ended) -> {
-                    ended.whenComplete((done, failure) -> clients.remove(queue));
-                    return queue;
-                })
-                .prepend(Source.single(GREETING))
-                .keepAlive(HEARTBEAT, this::beat);
-        return Answer.raw(HttpResponse.create()
-                .addHeader(RawHeader.create("Cache-Control", "no-cache"))
-                .addHeader(RawHeader.create("X-Accel-Buffering", "no"))
-                .withEntity(HttpEntities.createChunked(MediaTypes.TEXT_EVENT_STREAM.toContentType(), events)));
+        return Answer.raw(buffers.open(GREETING, this::beat, clients::add, clients::remove));
     }
 
     /** An event, not a comment: pages cannot see comments, and this is how they tell a quiet server from a lost one. */
@@ -186,21 +165,13 @@ final class EventStream implements FleetEvent.Listener {
 
     private void send(String event, ByteString data) {
         ByteString block = block(event, data);
-        clients.removeIf(client -> !isOffered(client, block));
+        Object key = new Object();
+        clients.removeIf(client -> !client.offer(key, block.size(), () -> block));
     }
 
     private static ByteString block(String event, ByteString data) {
         return ByteString.fromString("event: " + event + "\ndata: ")
                 .concat(data)
                 .concat(ByteString.fromString("\n\n", StandardCharsets.UTF_8));
-    }
-
-    /** False for a client that left or that does not keep up. */
-    private static boolean isOffered(BoundedSourceQueue<ByteString> client, ByteString block) {
-        QueueOfferResult offered = client.offer(block);
-        if (offered.equals(QueueOfferResult.dropped())) {
-            client.complete();
-        }
-        return offered.isEnqueued();
     }
 }

@@ -10,6 +10,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.Executor;
 
 /** Where every request comes in: authentication, prefix, then the API or the files of the page, then compression. */
 final class FrontDoor {
@@ -19,6 +20,8 @@ final class FrontDoor {
     private final Ports ports;
     private final Lasting lasting;
     private final Gate gate;
+    private final CrossSite crossSite;
+    private final Executor threads;
     private final AccessTokens tokens;
     private final UnitCheck units;
     private final ApiHandler api;
@@ -35,7 +38,9 @@ final class FrontDoor {
         this.settings = settings;
         this.ports = ports;
         this.lasting = lasting;
-        this.tokens = new AccessTokens(ports.log(), ports.clock(), settings);
+        this.crossSite = new CrossSite(settings.transport().allowedOrigins());
+        this.threads = HttpThreads.requests(system);
+        this.tokens = new AccessTokens(ports, settings);
         this.gate = new Gate(settings.authentication(), new UnixGroups(Path.of("/etc")), tokens);
         this.units = new UnitCheck(
                 settings.transport().encryptionOfListener().flatMap(Encryption::units), settings.statusPath());
@@ -70,13 +75,20 @@ final class FrontDoor {
             return CompletableFuture.completedFuture(refusal.get());
         }
         if (path.startsWith(Hraftd.PREFIX)) {
-            return lasting.hraftd().handle(request, path, caller.get());
+            return lasting.hraftd().handle(request, path, caller.get(), crossSite);
         }
         boolean gzip = request.getHeader("Accept-Encoding")
                 .map(HttpHeader::value)
                 .filter(accepted -> accepted.contains("gzip"))
                 .isPresent();
-        return answer(request, path, caller.get()).thenApply(answer -> gzip ? answer.compressed() : answer.response());
+        CompletableFuture<Answer> answer = answer(request, path, caller.get()).toCompletableFuture();
+        if (!gzip) {
+            return answer.thenApply(Answer::response);
+        }
+        // A pending answer may be completed by a Raft thread, which must not compress it.
+        return answer.isDone()
+                ? answer.thenApply(Answer::compressed)
+                : answer.thenApplyAsync(Answer::compressed, threads);
     }
 
     /** Of the page: nothing in it is a secret, and it asks for everything else under {@code /api/}. */
@@ -99,8 +111,14 @@ final class FrontDoor {
         Bodies.discard(request, system);
         return path.equals(settings.urlPrefix() + "/web/access-token")
                         && request.method().equals(HttpMethods.GET)
-                ? tokens.acquire(request)
+                ? signIn(request, caller)
                 : CompletableFuture.completedFuture(page(request, path));
+    }
+
+    private CompletionStage<Answer> signIn(HttpRequest request, Caller caller) {
+        return crossSite.forbidsSignIn(request)
+                ? CompletableFuture.completedFuture(ErrorForm.ENVELOPE.crossSite())
+                : tokens.acquire(request, caller);
     }
 
     private Answer page(HttpRequest request, String path) {

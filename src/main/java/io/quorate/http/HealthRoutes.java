@@ -12,6 +12,7 @@ import java.util.Map;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.regex.Pattern;
 
 /** How this node fares, for people and load balancers. */
 final class HealthRoutes {
@@ -20,6 +21,9 @@ final class HealthRoutes {
 
     private static final String NO_OTHER_FILE =
             "config: the files read again are those that the node was started with; no other is read";
+
+    private static final Pattern SECRET_HEADER = Pattern.compile(
+            "authorization|cookie|token|secret|passw|api-?key|jwt|assertion|credential|session|oidc-data");
 
     private final Ports ports;
 
@@ -105,11 +109,15 @@ final class HealthRoutes {
         return status < 100 || status > 599 ? NOT_LEADER : Answer.withStatus((int) status, Json.string("Not leader"));
     }
 
+    private static String masked(HttpHeader header) {
+        return SECRET_HEADER.matcher(header.lowercaseName()).find() ? "***" : header.value();
+    }
+
     private static Answer headers(ApiRequest request) {
         Map<String, List<String>> byName = new TreeMap<>();
         for (HttpHeader header : request.http().getHeaders()) {
             if (header.renderInRequests()) {
-                byName.computeIfAbsent(header.name(), name -> new ArrayList<>()).add(header.value());
+                byName.computeIfAbsent(header.name(), name -> new ArrayList<>()).add(masked(header));
             }
         }
         return Answer.bare(json -> {

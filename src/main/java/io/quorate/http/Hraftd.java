@@ -12,6 +12,7 @@ import io.quorate.api.Json;
 import io.quorate.log.ChangeRejected;
 import io.quorate.log.LogUnavailable;
 import io.quorate.log.OutcomeUnknown;
+import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -37,10 +38,10 @@ final class Hraftd {
     private final KeyWatch watch;
     private final HraftdGroup group;
 
-    Hraftd(ActorSystem<?> system, Ports ports, Optional<ToLeader> toLeader) {
+    Hraftd(ActorSystem<?> system, Settings settings, Ports ports, Optional<ToLeader> toLeader) {
         this.system = system;
-        this.keys = new KeyRoutes(system, ports, toLeader);
-        this.watch = new KeyWatch(ports.log());
+        this.keys = new KeyRoutes(system, settings, ports, toLeader);
+        this.watch = new KeyWatch(ports.log(), HttpThreads.requests(system));
         this.group = new HraftdGroup(system, ports);
     }
 
@@ -53,25 +54,38 @@ final class Hraftd {
     }
 
     /** @param path as sent, beginning with {@link #PREFIX} */
-    CompletionStage<HttpResponse> handle(HttpRequest request, String path, Caller caller) {
+    CompletionStage<HttpResponse> handle(HttpRequest request, String path, Caller caller, CrossSite crossSite) {
         HttpMethod method = request.method();
         boolean reads = method.equals(HttpMethods.GET);
         if (!reads && !caller.mayWrite()) {
             return unread(request, json(403, HraftdJson.failed("Unauthorized")));
         }
+        if (!reads && crossSite.forbidsChange(request)) {
+            return unread(request, json(403, HraftdJson.failed(CrossSite.REFUSAL)));
+        }
         try {
-            return dispatch(request, path, method).exceptionally(failure -> failed(request, path, failure));
+            if (!reads && !KeyQuery.isEmpty(request)) {
+                refuseDryRun(new ApiRequest(request, Map.of(), caller, ""));
+            }
+            return dispatch(request, path, method, caller).exceptionally(failure -> failed(request, path, failure));
         } catch (RuntimeException e) {
             return unread(request, failed(request, path, e));
         }
     }
 
-    private CompletionStage<HttpResponse> dispatch(HttpRequest request, String path, HttpMethod method) {
+    private static void refuseDryRun(ApiRequest request) {
+        request.requireClearDryRun();
+        if (request.isDryRun() || request.planId().isPresent()) {
+            throw new BadRequest("dryRun and planId are not supported under " + PREFIX + "; nothing was changed");
+        }
+    }
+
+    private CompletionStage<HttpResponse> dispatch(HttpRequest request, String path, HttpMethod method, Caller caller) {
         if (path.startsWith(KEY)) {
-            return keys.handle(request, method, keyOf(path));
+            return keys.handle(request, method, keyOf(path), caller);
         }
         if (path.startsWith(RAFT)) {
-            return group.handle(request, method, path.substring(RAFT.length()));
+            return group.handle(request, method, path.substring(RAFT.length()), caller);
         }
         if (path.equals(PREFIX + "list")) {
             return method.equals(HttpMethods.GET) ? keys.list(request) : unread(request, status(405));

@@ -48,7 +48,7 @@ final class HraftdGroup {
         this.ports = ports;
     }
 
-    CompletionStage<HttpResponse> handle(HttpRequest request, HttpMethod method, String name) {
+    CompletionStage<HttpResponse> handle(HttpRequest request, HttpMethod method, String name, Caller caller) {
         HttpMethod expected = switch (name) {
             case "join" -> HttpMethods.POST;
             case "remove" -> HttpMethods.DELETE;
@@ -61,7 +61,7 @@ final class HraftdGroup {
             return CompletableFuture.completedFuture(Hraftd.status(isKnown ? 405 : 404));
         }
         if (!method.equals(HttpMethods.GET)) {
-            return change(request, name);
+            return change(request, name, Callers.direct(request, caller));
         }
         Bodies.discard(request, system);
         return CompletableFuture.completedFuture(read(name));
@@ -132,13 +132,21 @@ final class HraftdGroup {
                 LOCAL_TIME.format(node.startedAt().atZone(ZoneId.systemDefault())), id, node.hostname(), address);
     }
 
-    private CompletionStage<HttpResponse> change(HttpRequest request, String name) {
+    private CompletionStage<HttpResponse> change(HttpRequest request, String name, String by) {
         return Bodies.read(request, LONGEST_BODY, system)
                 .thenCompose(body -> {
                     Map<String, String> given = GroupRoutes.strings(body.toArrayUnsafe());
                     GroupSeat seat = ports.seat()
                             .orElseThrow(() -> new BadRequest("this node is alone: it was not started with raft"));
-                    return name.equals("join") ? join(request, given, seat) : remove(given, seat);
+                    CompletionStage<Void> changed =
+                            name.equals("join") ? join(request, given, seat) : remove(given, seat);
+                    return changed.whenComplete((done, failure) -> ports.audit()
+                            .record(
+                                    "raft-" + name,
+                                    Optional.empty(),
+                                    by,
+                                    (failure == null ? "" : "failed: " + Failures.sentence(failure) + "; ") + "member "
+                                            + given.get("id")));
                 })
                 .handle((done, failure) -> Hraftd.json(
                         200, failure == null ? HraftdJson.ok("OK") : HraftdJson.failed(Failures.sentence(failure))));
@@ -177,7 +185,8 @@ final class HraftdGroup {
                 .isPresent()) {
             return CompletableFuture.completedFuture(null);
         }
-        Map<String, String> labels = http.isEmpty() ? Map.of() : Map.of("httpUri", "http://" + http);
+        String scheme = seat.tls().isPresent() ? "https://" : "http://";
+        Map<String, String> labels = http.isEmpty() ? Map.of() : Map.of("httpUri", scheme + http);
         return present.map(member -> seat.group().remove(member.id()))
                 .orElseGet(() -> CompletableFuture.completedFuture(null))
                 .thenCompose(done -> seat.group().add(id, address, labels))

@@ -75,8 +75,10 @@ public final class HttpServer {
 
     private static CompletionStage<HttpServer> atPort(ActorSystem<?> system, Settings settings, Entrance entrance) {
         String host = settings.listenHost().isEmpty() ? "0.0.0.0" : settings.listenHost();
-        ServerBuilder plain =
-                Http.get(system).newServerAt(host, settings.listenPort()).withSettings(akkaSettings(system));
+        ServerBuilder plain = Http.get(system)
+                .newServerAt(host, settings.listenPort())
+                .withSettings(akkaSettings(system))
+                .withMaterializer(HttpThreads.materializer(system));
         ServerBuilder builder = settings.transport()
                 .encryption()
                 .map(Certificates::of)
@@ -92,8 +94,13 @@ public final class HttpServer {
     }
 
     private static HttpServer atSocket(Path path, ActorSystem<?> system, Entrance entrance) throws IOException {
-        UnixSocket socket =
-                UnixSocket.bind(path, system.classicSystem(), akkaSettings(system), LONGEST_SILENCE, entrance::handle);
+        UnixSocket socket = UnixSocket.bind(
+                path,
+                system.classicSystem(),
+                HttpThreads.materializer(system),
+                akkaSettings(system),
+                LONGEST_SILENCE,
+                entrance::handle);
         return new HttpServer(
                 socket.address(),
                 drain -> {

@@ -11,13 +11,17 @@ import akka.http.javadsl.model.headers.RawHeader;
 import io.quorate.api.HraftdJson;
 import io.quorate.log.Group;
 import io.quorate.log.LogUnavailable;
+import io.quorate.log.OutcomeUnknown;
 import io.quorate.log.ReplicatedLog;
 import io.quorate.statemachine.KeyValueChange;
 import io.quorate.statemachine.KeyValues;
 import io.quorate.statemachine.Outcome;
+import java.util.Collection;
+import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Keys over HTTP. A read is answered from this node's memory by the thread that brought it; a write goes to the log of
@@ -35,15 +39,25 @@ final class KeyRoutes {
     private final ReplicatedLog log;
     private final Optional<Group> group;
     private final Optional<ToLeader> toLeader;
+    private final KeyAudit audit;
+    private final BodyBudget bodies;
+    private final KeyListing listing = new KeyListing();
 
-    KeyRoutes(ActorSystem<?> system, Ports ports, Optional<ToLeader> toLeader) {
+    KeyRoutes(ActorSystem<?> system, Settings settings, Ports ports, Optional<ToLeader> toLeader) {
         this.system = system;
         this.log = ports.log();
         this.group = ports.seat().map(GroupSeat::group);
         this.toLeader = toLeader;
+        this.bodies = new BodyBudget(
+                system,
+                Math.max(2L * KeyWrites.LONGEST_BODY, Runtime.getRuntime().maxMemory() / 16));
+        this.audit = new KeyAudit(
+                ports.audit(),
+                settings.registering().keyPrefix(),
+                task -> system.scheduler().scheduleOnce(KeyAudit.WINDOW, task, system.executionContext()));
     }
 
-    CompletionStage<HttpResponse> handle(HttpRequest request, HttpMethod method, String key) {
+    CompletionStage<HttpResponse> handle(HttpRequest request, HttpMethod method, String key, Caller caller) {
         if (method.equals(HttpMethods.GET)) {
             Bodies.discard(request, system);
             return key.isEmpty()
@@ -51,8 +65,8 @@ final class KeyRoutes {
                     : read(request, () -> one(key));
         }
         if (method.equals(HttpMethods.POST)) {
-            return Bodies.read(request, KeyWrites.LONGEST_BODY, system)
-                    .thenCompose(body -> write(request, KeyWrites.puts(request, body)));
+            return bodies.read(
+                    request, KeyWrites.LONGEST_BODY, body -> write(request, caller, KeyWrites.puts(request, body)));
         }
         Bodies.discard(request, system);
         if (!method.equals(HttpMethods.DELETE)) {
@@ -60,7 +74,7 @@ final class KeyRoutes {
         }
         return key.isEmpty()
                 ? CompletableFuture.completedFuture(Hraftd.status(400))
-                : write(request, Optional.of(KeyWrites.delete(request, key)));
+                : write(request, caller, Optional.of(KeyWrites.delete(request, key)));
     }
 
     /** All keys that begin with {@code ?prefix=}, with their versions; at most {@code ?limit=}. */
@@ -71,8 +85,7 @@ final class KeyRoutes {
         int limit = query.limit();
         return read(
                 request,
-                () -> CompletableFuture.completedFuture(
-                        Hraftd.json(200, HraftdJson.list(log.state().keyValues(), prefix, limit))));
+                () -> CompletableFuture.completedFuture(listing.of(log.state().keyValues(), prefix, limit)));
     }
 
     /** Answers from the state as it is when asked. */
@@ -89,7 +102,8 @@ final class KeyRoutes {
         return switch (consistency) {
             case "stale" -> look.now();
             case "leader" -> leaders(request, look);
-            case "linearizable" -> group.get().readBarrier().thenCompose(reached -> look.now());
+            case "linearizable" ->
+                group.get().readBarrier().thenComposeAsync(reached -> look.now(), HttpThreads.requests(system));
             default ->
                 throw new BadRequest(
                         "consistency '" + consistency + "' is unknown; expected stale, leader or linearizable");
@@ -122,15 +136,41 @@ final class KeyRoutes {
     }
 
     /** @param change empty when there is nothing to write */
-    private CompletionStage<HttpResponse> write(HttpRequest request, Optional<KeyValueChange> change) {
+    private CompletionStage<HttpResponse> write(HttpRequest request, Caller caller, Optional<KeyValueChange> change) {
         if (change.isEmpty()) {
             return CompletableFuture.completedFuture(Hraftd.EMPTY);
         }
         Optional<String> id = RequestIds.chosen(request);
         CompletionStage<Outcome> outcome =
                 id.isPresent() ? log.propose(change.get(), id.get()) : log.propose(change.get());
-        return outcome.thenApply(done -> done.fold(
-                revision -> Hraftd.EMPTY.addHeader(version(revision)),
-                reason -> Hraftd.json(409, HraftdJson.failed(reason))));
+        return outcome.whenComplete((done, failure) -> audit(request, caller, change.get(), done, failure))
+                .thenApply(done -> done.fold(
+                        revision -> Hraftd.EMPTY.addHeader(version(revision)),
+                        reason -> Hraftd.json(409, HraftdJson.failed(reason))));
+    }
+
+    /** A write that certainly changed nothing is not audited. */
+    private void audit(
+            HttpRequest request,
+            Caller caller,
+            KeyValueChange change,
+            @Nullable Outcome outcome,
+            @Nullable Throwable failure) {
+        boolean isUnknown = failure != null && Failures.cause(failure) instanceof OutcomeUnknown;
+        if (isUnknown || outcome instanceof Outcome.Done) {
+            audit.record(
+                    request.method().equals(HttpMethods.DELETE) ? "delete-key" : "put-key",
+                    keysOf(change),
+                    Callers.direct(request, caller),
+                    isUnknown ? "outcome unknown" : "done");
+        }
+    }
+
+    /** One request either puts or deletes. */
+    private static Collection<String> keysOf(KeyValueChange change) {
+        if (change instanceof KeyValueChange.WriteKeyValues write) {
+            return write.puts().isEmpty() ? write.deletes() : write.puts().keySet();
+        }
+        return change instanceof KeyValueChange.PutKeyValues put ? put.pairs().keySet() : List.of();
     }
 }

@@ -14,8 +14,8 @@ record Lasting(EventStream events, Hraftd hraftd, Optional<LeadingSince> leading
     static Lasting of(ActorSystem<?> system, Settings settings, Ports ports) {
         Optional<ToLeader> toLeader = ports.seat().map(seat -> new ToLeader(system, seat));
         return new Lasting(
-                new EventStream(settings, ports),
-                new Hraftd(system, ports, toLeader),
+                new EventStream(settings, ports, HttpThreads.requests(system)),
+                new Hraftd(system, settings, ports, toLeader),
                 ports.seat().map(seat -> new LeadingSince(ports.log(), ports.clock())),
                 toLeader);
     }

@@ -83,6 +83,11 @@ final class ProblemForm implements ErrorForm {
     }
 
     @Override
+    public Answer crossSite() {
+        return answer(ProblemCode.CROSS_SITE_REQUEST, CrossSite.REFUSAL, Optional.empty());
+    }
+
+    @Override
     public Answer unauthorized() {
         return answer(ProblemCode.NOT_PERMITTED, "you may read, and not change anything", Optional.empty());
     }

@@ -102,10 +102,16 @@ public record Settings(
      * @param socket a Unix socket to listen at instead of TCP; without encryption ({@code ListenSocket})
      * @param encryption of TCP ({@code UseSSL})
      * @param changesByGet whether GET changes things, as old clients expect ({@code HTTPMutationsByGet})
+     * @param allowedOrigins other sites whose pages may request changes ({@code HTTPAllowedOrigins})
      */
-    public record Transport(Optional<Path> socket, Optional<Encryption> encryption, boolean changesByGet) {
+    public record Transport(
+            Optional<Path> socket, Optional<Encryption> encryption, boolean changesByGet, List<String> allowedOrigins) {
 
         public static final Transport PLAIN = new Transport(Optional.empty(), Optional.empty(), true);
+
+        public Transport(Optional<Path> socket, Optional<Encryption> encryption, boolean changesByGet) {
+            this(socket, encryption, changesByGet, List.of());
+        }
 
         /** What holds of the listener: nothing on a socket. */
         Optional<Encryption> encryptionOfListener() {

@@ -1,7 +1,6 @@
 package io.quorate.http;
 
 import java.util.function.Predicate;
-import java.util.regex.Pattern;
 
 /** SQL's {@code LIKE}: {@code %} stands for any text, {@code _} for any character; case does not matter. */
 final class SqlLike {
@@ -9,15 +8,34 @@ final class SqlLike {
     private SqlLike() {}
 
     static Predicate<String> matcher(String pattern) {
-        StringBuilder regex = new StringBuilder();
-        pattern.codePoints().forEach(c -> {
-            switch (c) {
-                case '%' -> regex.append(".*");
-                case '_' -> regex.append('.');
-                default -> regex.append(Pattern.quote(Character.toString(c)));
+        int[] folded = folded(pattern.replaceAll("%+", "%"));
+        return text -> matches(folded, folded(text));
+    }
+
+    private static int[] folded(String text) {
+        return text.codePoints().map(Character::toLowerCase).toArray();
+    }
+
+    /** Backtracks to the latest {@code %} only, so the time is at most quadratic in the length of the text. */
+    private static boolean matches(int[] pattern, int[] text) {
+        int p = 0;
+        int t = 0;
+        int afterWildcard = 0;
+        int consumed = 0;
+        while (t < text.length) {
+            if (p < pattern.length && pattern[p] == '%') {
+                afterWildcard = ++p;
+                consumed = t;
+            } else if (p < pattern.length && (pattern[p] == '_' || pattern[p] == text[t])) {
+                p++;
+                t++;
+            } else if (afterWildcard > 0) {
+                p = afterWildcard;
+                t = ++consumed;
+            } else {
+                return false;
             }
-        });
-        return Pattern.compile(regex.toString(), Pattern.CASE_INSENSITIVE | Pattern.DOTALL)
-                .asMatchPredicate();
+        }
+        return p == pattern.length || (p == pattern.length - 1 && pattern[p] == '%');
     }
 }

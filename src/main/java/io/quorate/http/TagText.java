@@ -4,13 +4,13 @@ import java.util.Map;
 
 /**
  * A tag as written: {@code name}, {@code name=value}, {@code ~name} (has it not), {@code ~name=value} (has it with
- * another value). An exclamation mark is read as a tilde.
+ * another value). A leading exclamation mark is read as a tilde.
  */
 record TagText(String name, String value, boolean hasValue, boolean isNegated) {
 
     static TagText parse(String written) {
-        String text = written.strip().replace('!', '~');
-        boolean negated = text.startsWith("~");
+        String text = written.strip();
+        boolean negated = text.startsWith("~") || text.startsWith("!");
         String plain = negated ? text.substring(1) : text;
         int equals = plain.indexOf('=');
         String name = (equals < 0 ? plain : plain.substring(0, equals)).strip();

@@ -9,7 +9,6 @@ import akka.http.javadsl.settings.ServerSettings;
 import akka.stream.ActorAttributes;
 import akka.stream.Attributes;
 import akka.stream.Materializer;
-import akka.stream.SystemMaterializer;
 import akka.stream.TLSProtocol;
 import akka.stream.javadsl.BidiFlow;
 import akka.stream.javadsl.Flow;
@@ -75,6 +74,7 @@ final class UnixSocket implements AutoCloseable {
     static UnixSocket bind(
             Path path,
             ActorSystem system,
+            Materializer materializer,
             ServerSettings settings,
             Duration longestSilence,
             Function<HttpRequest, CompletionStage<HttpResponse>> handler)
@@ -87,11 +87,8 @@ final class UnixSocket implements AutoCloseable {
             server.close();
             throw new IOException("cannot make the socket " + path + ": " + e.getMessage(), e);
         }
-        UnixSocket bound = new UnixSocket(
-                path,
-                server,
-                SystemMaterializer.get(system).materializer(),
-                channel -> flow(system, settings, longestSilence, handler));
+        UnixSocket bound =
+                new UnixSocket(path, server, materializer, channel -> flow(system, settings, longestSilence, handler));
         Thread thread = new Thread(bound::accept, "unix-socket");
         thread.setDaemon(true);
         thread.start();

@@ -35,6 +35,8 @@ class ClusterPolicyIT {
             await(client.policies().set(id, Map.of("recoverPrimary", "false", "hookSet", "billing")));
             assertThat(await(client.clusters().readiness(id)).state()).isEqualTo("not_ready");
 
+            // Matches no server, but takes a backtracking matcher hours to find that out.
+            await(client.policies().set(id, Map.of("neverPromote", ".*".repeat(30) + "x")));
             fixture.primary().kill();
             fixture.awaitLogged("is not repaired: the policy of the cluster", "recoverPrimary");
             fixture.awaitRounds(1);

@@ -144,7 +144,7 @@ class AuthenticationIT {
             assertThat(seen.status()).as(seen.body()).isEqualTo(200);
             assertThat(seen.body())
                     .containsPattern("\"X-Forwarded-For\":\\[\"192\\.0\\.2\\.7, 127\\.[0-9.]+\"\\]")
-                    .contains("\"Authorization\":[\"Basic ")
+                    .contains("\"Authorization\":[\"***\"]")
                     .contains("\"X-Quorate-Forwarded\":[\"" + follower.raftAddress());
         }
     }

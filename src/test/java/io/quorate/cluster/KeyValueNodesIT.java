@@ -107,6 +107,35 @@ class KeyValueNodesIT {
         assertThat(keys.read(durable, "kept")).isEqualTo("1");
     }
 
+    @Test
+    void aNodeBindsTheGivenAddressAndAsksForTheConfiguredPassword() throws IOException {
+        Path config = Files.writeString(
+                folder.resolve("auth.json"),
+                "{\"AuthenticationMethod\":\"basic\",\"HTTPAuthUser\":\"ann\",\"HTTPAuthPassword\":\"p\",\"UseMutualTLS\":true}");
+        int port = portWithOneAThousandAbove();
+        ClusterNode node =
+                node(4, port, "--haddr=127.0.0.1:" + port, "--iface=lo", "--rmem=false", "--config=" + config);
+        String ann = PlainHttp.basic("ann", "p");
+        node.start();
+        try {
+            group.await(
+                    "a write with the password succeeds",
+                    () -> node.ask("POST", "/hraftd/key", ann, "{\"k\":\"v\"}")
+                            .filter(Answer::isOk)
+                            .isPresent());
+            assertThat(node.ask("GET", "/hraftd/key/k", "", "").map(Answer::status))
+                    .contains(401);
+            assertThat(node.said()).contains("Listening on /127.0.0.1:" + port, "warning: UseMutualTLS");
+            group.await(
+                    "the write is audited",
+                    () -> node.ask("GET", "/api/audit", ann, "")
+                            .filter(answer -> answer.body().contains("ann@127.0.0.1"))
+                            .isPresent());
+        } finally {
+            node.kill();
+        }
+    }
+
     private List<ClusterNode> members() {
         return group.nodes().subList(0, 3);
     }

@@ -17,7 +17,7 @@ class CheckConfigTest {
 
     @Test
     void aGoodFileEndsWithZero() {
-        files.write("a.json", "{\"Debug\": true}");
+        files.write("a.json", "{\"Debug\": true, \"ListenAddress\": \"127.0.0.1:3000\"}");
         CheckConfig.Report report = CheckConfig.run(List.of(Path.of("a.json")), files.surroundings());
         assertThat(report.exitCode()).isZero();
         assertThat(report.text()).isEqualTo("a.json: no errors, no warnings" + System.lineSeparator());
@@ -25,7 +25,7 @@ class CheckConfigTest {
 
     @Test
     void warningsAloneEndWithZero() {
-        files.write("a.json", "{\"Debugg\": true}");
+        files.write("a.json", "{\"Debugg\": true, \"ListenAddress\": \"127.0.0.1:3000\"}");
         CheckConfig.Report report = CheckConfig.run(List.of(Path.of("a.json")), files.surroundings());
         assertThat(report.exitCode()).isZero();
         assertThat(report.text().lines())
@@ -50,7 +50,7 @@ class CheckConfigTest {
     @Test
     void withoutAFileTheUsualOnesAreChecked() {
         assertThat(CheckConfig.run(List.of(), files.surroundings()).text())
-                .startsWith("no configuration file found, defaults hold");
+                .contains("no configuration file found, defaults hold");
         files.write("conf/orchestrator.conf.json", "{\"Debug\": 1}");
         assertThat(CheckConfig.run(List.of(), files.surroundings()).exitCode()).isEqualTo(1);
     }

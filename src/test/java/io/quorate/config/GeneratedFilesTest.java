@@ -46,10 +46,10 @@ class GeneratedFilesTest {
     }
 
     @Test
-    void theSampleForOneNodeHasFiveKeysAndNothingToWarnOf() {
+    void theSampleForOneNodeHasSixKeysAndNothingToWarnOf() {
         LoadResult result = new ConfigurationLoader(HERE).load(Path.of("conf", "quorate-sqlite.conf.json"));
         assertThat(result.findings()).isEmpty();
-        assertThat(result.configuration().orElseThrow().given()).hasSizeLessThanOrEqualTo(5);
+        assertThat(result.configuration().orElseThrow().given()).hasSizeLessThanOrEqualTo(6);
     }
 
     @Test

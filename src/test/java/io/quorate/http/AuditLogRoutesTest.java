@@ -71,7 +71,7 @@ class AuditLogRoutesTest {
         assertThat(audit("").get(0).get("Message").asText()).endsWith("[by 10.0.0.9]");
         node.send(request.addHeader(RawHeader.create("X-Forwarded-For", "1.2.3.4, 10.0.0.7"))
                 .addHeader(RawHeader.create("X-Quorate-Forwarded", "n2")));
-        assertThat(audit("").get(0).get("Message").asText()).endsWith("[by 10.0.0.7]");
+        assertThat(audit("").get(0).get("Message").asText()).endsWith("[by 10.0.0.9]");
     }
 
     @Test

@@ -6,6 +6,7 @@ import akka.http.javadsl.model.HttpHeader;
 import akka.http.javadsl.model.HttpRequest;
 import akka.http.javadsl.model.HttpResponse;
 import akka.http.javadsl.model.headers.RawHeader;
+import io.quorate.audit.Audit;
 import io.quorate.readmodel.FakeLog;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -38,7 +39,12 @@ class GateTest {
         return new Gate(
                 authentication,
                 new UnixGroups(etc),
-                new AccessTokens(new FakeLog(), InstantSource.fixed(TestNode.NOW), Settings.onLoopback(0)));
+                new AccessTokens(
+                        new FakeLog(),
+                        InstantSource.fixed(TestNode.NOW),
+                        Audit.NONE,
+                        Optional.empty(),
+                        Settings.onLoopback(0)));
     }
 
     private Gate gate(Authentication.Method method) {

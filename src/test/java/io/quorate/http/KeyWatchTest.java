@@ -87,4 +87,19 @@ class KeyWatchTest {
             assertThat(client.readUntil(text -> text.contains("event: reset"))).doesNotContain("event: put");
         }
     }
+
+    @Test
+    void aWatcherThatStopsReadingIsDropped() {
+        String value = "v".repeat(100_000);
+        try (RawClient stalled = watch("?prefix=slow", "Connection: close\r\n")) {
+            stalled.readUntil(text -> text.contains("event: hello"));
+            for (int i = 0; i < 2_500; i++) {
+                node.log.propose(new PutKeyValues(new TreeMap<>(Map.of("slow", value))));
+            }
+            assertThat(stalled.endsWithin(50_000_000)).isTrue();
+        }
+        try (RawClient again = watch("?prefix=slow&from=" + (revision() - 1), "")) {
+            assertThat(again.readUntil(text -> text.contains("\"version\""))).contains("id: " + revision());
+        }
+    }
 }

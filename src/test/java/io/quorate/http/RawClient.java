@@ -56,6 +56,15 @@ final class RawClient implements AutoCloseable {
         }
     }
 
+    /** Whether the server closes before it has sent that many bytes. */
+    boolean endsWithin(long bytes) {
+        try {
+            return socket.getInputStream().skip(bytes) < bytes;
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+    }
+
     /** Until the server closes. */
     String readAll() {
         return readUntil(text -> false);

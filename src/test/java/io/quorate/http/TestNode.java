@@ -115,6 +115,14 @@ final class TestNode implements AutoCloseable {
         return new TestNode(settings, Optional.empty(), true, STARTED);
     }
 
+    static TestNode audited(FakeGroup group) {
+        return new TestNode(
+                Settings.onLoopback(0),
+                Optional.of(new GroupSeat(group, "0.0.0.0:10008", "10.0.0.1:10008", 10008, Optional.empty())),
+                true,
+                STARTED);
+    }
+
     private Audit audit() {
         return AuditTrail.of(
                 new io.quorate.audit.Settings(true, Optional.empty(), false),

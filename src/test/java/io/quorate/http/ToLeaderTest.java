@@ -155,8 +155,8 @@ class ToLeaderTest {
         assertThat(answer)
                 .contains("\"X-Forwarded-For\":[\"192.0.2.7, 127.0.0.1\"]")
                 .contains("\"X-Quorate-Forwarded\":[\"n1\"]")
-                .contains("\"Cookie\":[\"a=b\"]")
-                .contains("\"Authorization\":[\"Basic dTpw\"]")
+                .contains("\"Cookie\":[\"***\"]")
+                .contains("\"Authorization\":[\"***\"]")
                 .contains("\"Host\":[\"follower.example\"]")
                 .doesNotContain("Accept-Encoding");
     }

@@ -1,5 +1,7 @@
 package io.quorate.api.v2;
 
+import com.fasterxml.jackson.annotation.JsonSetter;
+import com.fasterxml.jackson.annotation.Nulls;
 import io.quorate.policy.ClusterPolicy;
 import io.quorate.policy.ConfiguredPolicy;
 import io.quorate.policy.ConfiguredPolicy.Source;
@@ -43,6 +45,7 @@ public record PolicyDocument(
     @Says("What is to be changed in the policy of a cluster; everything else stays as it is.")
     public record PolicyChange(
             @Says("Name to value, all as texts; null for what is to be as configured again.")
+            @JsonSetter(contentNulls = Nulls.SET)
             Map<String, Optional<String>> settings) {}
 
     /** @param settings what is set for the cluster alone */

@@ -12,6 +12,7 @@ public enum ProblemCode {
             403,
             "Reading only",
             "Ask with an account that may change things, or turn ReadOnly off in the configuration."),
+    CROSS_SITE_REQUEST(403, "Cross-site request", "Add the page's origin to HTTPAllowedOrigins if you trust it."),
     UNKNOWN_PATH(404, "There is no such path", "GET /api/v2/openapi.json lists all paths."),
     UNKNOWN_CLUSTER(404, "There is no such cluster", "GET /api/v2/clusters lists them."),
     UNKNOWN_INSTANCE(404, "There is no such server", "GET /api/v2/instances lists them; POST one there to watch it."),

@@ -5,7 +5,7 @@ import java.util.Set;
 
 /**
  * Where a node listens, worked out from what hraftd's options leave open: each address follows from the other, a thousand
- * ports apart, and a host that stands for this machine is this machine's own address.
+ * ports apart, and an empty or wildcard host is this machine's own address. An explicit host is bound as given.
  *
  * @param http {@code host:port} at which others reach its HTTP
  * @param raft {@code host:port} at which the nodes reach it
@@ -16,7 +16,8 @@ public record KvAddresses(String http, String raft, String listen) {
     private static final int HTTP_PORT = 11_000;
     private static final int APART = 1_000;
     private static final int HIGHEST_PORT = 65_535;
-    private static final Set<String> LOCAL = Set.of("", "127.0.0.1", "localhost", "0.0.0.0", "[::]", "[::1]");
+    private static final Set<String> WILDCARD = Set.of("", "0.0.0.0", "[::]");
+    private static final Set<String> LOOPBACK = Set.of("127.0.0.1", "localhost", "[::1]");
 
     /**
      * Works them out.
@@ -41,15 +42,36 @@ public record KvAddresses(String http, String raft, String listen) {
                 .or(() -> raft.map(KvAddresses::host))
                 .orElse("");
         String raftHost = raft.map(KvAddresses::host).orElse(httpHost);
-        boolean isOpen = isLocal(httpHost, own);
-        if (httpPort == raftPort && (isOpen || httpHost.equals(raftHost))) {
+        boolean isOpen = WILDCARD.contains(httpHost) || (http.isEmpty() && httpHost.equals(own));
+        if (httpPort == raftPort && (isLocal(httpHost, own) || httpHost.equals(raftHost))) {
             throw new IllegalArgumentException(
                     "--haddr and --raddr both have the port " + httpPort + "; HTTP and Raft need one each");
         }
         return new KvAddresses(
                 (isOpen ? own : httpHost) + ":" + httpPort,
-                (isLocal(raftHost, own) ? own : raftHost) + ":" + raftPort,
+                (WILDCARD.contains(raftHost) ? own : raftHost) + ":" + raftPort,
                 (isOpen ? "" : httpHost) + ":" + httpPort);
+    }
+
+    /** The name and Raft address that the first release chose: it replaced a loopback host by the machine's address. */
+    KvAddresses withLegacyIdentity(String own) {
+        return new KvAddresses(external(http, own), external(raft, own), listen);
+    }
+
+    private static String external(String address, String own) {
+        return LOOPBACK.contains(host(address))
+                ? own + address.substring(host(address).length())
+                : address;
+    }
+
+    /** Where HTTP really answers; differs from {@link #http} under a legacy identity. */
+    public String reachableHttp() {
+        return host(listen).isEmpty() ? http : listen;
+    }
+
+    /** The host under which other nodes on this machine are expected. */
+    String localHost(String own) {
+        return LOOPBACK.contains(host(listen)) ? host(listen) : own;
     }
 
     /** hraftd's name for a node: both addresses, so that one finds the other. */
@@ -68,7 +90,7 @@ public record KvAddresses(String http, String raft, String listen) {
     }
 
     private static boolean isLocal(String host, String own) {
-        return LOCAL.contains(host) || host.equals(own);
+        return WILDCARD.contains(host) || LOOPBACK.contains(host) || host.equals(own);
     }
 
     private static String host(String address) {

@@ -1,21 +1,20 @@
 package io.quorate.app.kv;
 
 import java.io.IOException;
-import java.net.URI;
-import java.net.http.HttpClient;
-import java.net.http.HttpRequest;
-import java.net.http.HttpResponse;
+import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Predicate;
+import java.util.stream.Stream;
 import picocli.CommandLine.Option;
 
 /** hraftd's options, with one dash or two. */
 public final class KvOptions {
 
-    private static final Duration PATIENCE = Duration.ofSeconds(1);
+    /** The configuration that the options amount to, written beside the log. */
+    public static final String GENERATED_CONFIG = "kv.conf.json";
 
     @Option(
             names = {"-rmem", "--rmem"},
@@ -62,6 +61,16 @@ public final class KvOptions {
             description = "Accepted; nothing ever used them.")
     private List<String> ignored = List.of();
 
+    @Option(
+            names = {"-config", "--config"},
+            paramLabel = "FILE",
+            description = "Configuration file (JSON) with authentication, TLS, audit or limit keys.")
+    private List<Path> configFiles = List.of();
+
+    public List<Path> configFiles() {
+        return configFiles;
+    }
+
     /** Whether the log is thrown away at the end. */
     public boolean isInMemory() {
         return inMemory;
@@ -71,14 +80,33 @@ public final class KvOptions {
         return OwnAddress.of(networkInterface);
     }
 
-    public KvAddresses addresses() {
-        return KvAddresses.of(http, raft, own());
+    public KvAddresses addresses() throws IOException {
+        return addresses(own());
+    }
+
+    /** A Raft log and the other members know a node by its name, so a node that has either keeps the name. */
+    KvAddresses addresses(String own) throws IOException {
+        KvAddresses given = KvAddresses.of(http, raft, own);
+        KvAddresses legacy = given.withLegacyIdentity(own);
+        if (legacy.equals(given)) {
+            return given;
+        }
+        Path generated = folderOf(legacy).resolve(GENERATED_CONFIG);
+        boolean hasLog = !inMemory
+                && Files.exists(generated)
+                && Files.readString(generated).contains('"' + legacy.nodeId() + '"');
+        List<String> peers = new PeersFile(folderOf(legacy)).read();
+        return hasLog || (peers.size() > 1 && peers.contains(legacy.nodeId())) ? legacy : given;
     }
 
     /** Where the log and {@code peers.json} are. */
-    public Path folder() {
+    public Path folder() throws IOException {
+        return folderOf(addresses());
+    }
+
+    private Path folderOf(KvAddresses addresses) {
         return folder.orElseGet(() -> Path.of(System.getProperty("user.home"), ".hraftd")
-                        .resolve(addresses().nodeId().replace(',', '_').replace(':', '_')))
+                        .resolve(addresses.nodeId().replace(',', '_').replace(':', '_')))
                 .toAbsolutePath();
     }
 
@@ -86,7 +114,7 @@ public final class KvOptions {
      * The HTTP addresses of nodes to ask for admission; empty to found a group. A node that would found one, and finds
      * those it once belonged with, joins them instead.
      */
-    public List<String> join() throws IOException {
+    public List<String> join(Predicate<String> isInGroup) throws IOException {
         KvAddresses addresses = addresses();
         String own = own();
         List<String> given = Arrays.stream(join.split(","))
@@ -94,32 +122,21 @@ public final class KvOptions {
                 .filter(entry -> !entry.isEmpty())
                 .toList();
         if (!given.isEmpty() && !addresses.isSelf(given.get(0), own)) {
-            return given.stream().map(entry -> KvAddresses.filled(entry, own)).toList();
+            return given.stream()
+                    .map(entry -> KvAddresses.filled(entry, addresses.localHost(own)))
+                    .toList();
         }
         return new PeersFile(folder())
                 .read().stream()
                         .map(PeersFile::httpOf)
                         .filter(peer -> !peer.equals(addresses.http()))
-                        .filter(KvOptions::isInGroup)
+                        .flatMap(peer -> Stream.of(
+                                peer,
+                                peer.startsWith(own + ":")
+                                        ? addresses.localHost(own) + peer.substring(own.length())
+                                        : peer))
+                        .distinct()
+                        .filter(isInGroup)
                         .toList();
-    }
-
-    private static boolean isInGroup(String http) {
-        try {
-            HttpResponse<String> answer = HttpClient.newBuilder()
-                    .connectTimeout(PATIENCE)
-                    .build()
-                    .send(
-                            HttpRequest.newBuilder(URI.create("http://" + http + "/hraftd/raft/state"))
-                                    .timeout(PATIENCE)
-                                    .build(),
-                            HttpResponse.BodyHandlers.ofString());
-            return answer.body().contains("Leader") || answer.body().contains("Follower");
-        } catch (IOException e) {
-            return false;
-        } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
-            return false;
-        }
     }
 }

@@ -1,6 +1,7 @@
 package io.quorate.app.raft;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import io.quorate.model.Printable;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
@@ -59,8 +60,8 @@ final class StatusTable {
 
     private static List<String> row(JsonNode member) {
         return List.of(
-                member.path("id").asText(),
-                member.path("address").asText(),
+                Printable.line(member.path("id").asText()),
+                Printable.line(member.path("address").asText()),
                 known(member.path("httpUri")),
                 member.path("leads").asBoolean()
                         ? "leader"
@@ -89,7 +90,7 @@ final class StatusTable {
         List<String> shown = new ArrayList<>();
         for (Map.Entry<String, JsonNode> label : labels.properties()) {
             if (!SHOWN_ELSEWHERE.contains(label.getKey())) {
-                shown.add(label.getKey() + "=" + label.getValue().asText());
+                shown.add(Printable.line(label.getKey() + "=" + label.getValue().asText()));
             }
         }
         return orDash(String.join(" ", shown));
@@ -109,7 +110,7 @@ final class StatusTable {
     }
 
     private static String known(JsonNode text) {
-        return text.isTextual() ? orDash(text.asText()) : "-";
+        return text.isTextual() ? orDash(Printable.line(text.asText())) : "-";
     }
 
     private static String orDash(String text) {

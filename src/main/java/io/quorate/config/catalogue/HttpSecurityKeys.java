@@ -18,6 +18,9 @@ final class HttpSecurityKeys {
                     .from(Origin.QUORATE)
                     .restart()
                     .says("Let GET requests change things, as old clients do. Without it they need POST."),
+            texts("HTTPAllowedOrigins")
+                    .from(Origin.QUORATE)
+                    .says("Other sites whose pages may request changes, as `scheme://host[:port]`; `*` = any site."),
             word("AuthenticationMethod", "", "", "none", "basic", "multi", "proxy", "token", "oauth")
                     .restart()
                     .says("How users are told apart: not at all, `basic` (one account), `multi` (as well a user"

@@ -39,7 +39,10 @@ public final class ToHttp {
                 ToPolicy.shown(c),
                 registering(c),
                 new Settings.Transport(
-                        c.optionalText("ListenSocket").map(Path::of), encryption(c), c.flag("HTTPMutationsByGet")),
+                        c.optionalText("ListenSocket").map(Path::of),
+                        encryption(c),
+                        c.flag("HTTPMutationsByGet"),
+                        c.texts("HTTPAllowedOrigins")),
                 identity(c));
     }
 

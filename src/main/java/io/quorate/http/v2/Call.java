@@ -118,7 +118,7 @@ public final class Call {
 
     /** Nothing shall be changed. */
     boolean isTrial() {
-        return isSet(Query.DRY_RUN.name());
+        return query.contains(Pair.create(Query.DRY_RUN.name(), "true"));
     }
 
     /** The body as that record. */

@@ -5,12 +5,15 @@ import static io.quorate.api.v2.ProblemCode.REFUSED_BY_STATE;
 import static io.quorate.api.v2.ProblemCode.UNKNOWN_CLUSTER;
 import static io.quorate.api.v2.ProblemCode.UNRESOLVABLE_NAME;
 
+import io.quorate.api.v2.ProblemCode;
 import io.quorate.api.v2.SettingRequests.AdvertisedHostDocument;
 import io.quorate.api.v2.SettingRequests.AdvertisedHostRequest;
 import io.quorate.api.v2.SettingRequests.AliasDocument;
 import io.quorate.api.v2.SettingRequests.AliasRequest;
 import io.quorate.api.v2.SettingRequests.CandidateDocument;
 import io.quorate.api.v2.SettingRequests.CandidateRequest;
+import io.quorate.http.Aliases;
+import io.quorate.http.Settings;
 import io.quorate.model.InstanceKey;
 import io.quorate.model.PromotionRule;
 import io.quorate.readmodel.ClusterView;
@@ -29,12 +32,13 @@ final class NamingNouns {
     private final Finding finding;
     private final Changes changes;
     private final Duration ruleLife;
+    private final String keyPrefix;
 
-    /** @param ruleLife how long a promotion rule holds that is not registered again */
-    NamingNouns(Finding finding, Changes changes, Duration ruleLife) {
+    NamingNouns(Finding finding, Changes changes, Settings.Registering settings) {
         this.finding = finding;
         this.changes = changes;
-        this.ruleLife = ruleLife;
+        this.ruleLife = settings.candidateExpiry();
+        this.keyPrefix = settings.keyPrefix();
     }
 
     List<Endpoint> endpoints() {
@@ -169,6 +173,9 @@ final class NamingNouns {
 
     private CompletionStage<Reply> setAlias(Call call) {
         String alias = Texts.required("alias", call.body(AliasRequest.class).alias());
+        Aliases.objection(alias, keyPrefix).ifPresent(why -> {
+            throw new Rejected(ProblemCode.INVALID_BODY, why);
+        });
         ClusterView cluster = finding.cluster(call);
         call.requireUnchanged(Optional.of(alias(changes.state(), cluster)));
         finding.view()

@@ -21,7 +21,7 @@ public final class Nouns {
         all.addAll(new QuarantineNouns(finding, ports).endpoints());
         all.addAll(new DiscoveryNouns(finding, changes, ports, settings).endpoints());
         all.addAll(new NoteNouns(finding, changes, ports).endpoints());
-        all.addAll(new NamingNouns(finding, changes, settings.registering().candidateExpiry()).endpoints());
+        all.addAll(new NamingNouns(finding, changes, settings.registering()).endpoints());
         all.addAll(new ClusterDowntimeNouns(finding, changes, ports).endpoints());
         all.addAll(new PolicyNouns(finding, changes, settings.policy()).endpoints());
         all.addAll(new TagNouns(finding, changes).endpoints());

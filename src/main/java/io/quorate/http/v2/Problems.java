@@ -22,6 +22,9 @@ final class Problems {
         if (endpoint.changes()) {
             all.add(ProblemCode.INVALID_REQUEST);
         }
+        if (endpoint.changes()) {
+            all.add(ProblemCode.CROSS_SITE_REQUEST);
+        }
         if (endpoint.isForWritersOnly()) {
             all.add(ProblemCode.NOT_PERMITTED);
         }

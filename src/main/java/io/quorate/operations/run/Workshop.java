@@ -58,6 +58,11 @@ public record Workshop(
         return new Workshop(node, log, gateways, view, refresher, rules, operationIo, clock, equivalences, listener);
     }
 
+    /** The same services, with blocking calls on another executor. */
+    public Workshop runningOn(Executor executor) {
+        return new Workshop(node, log, gateways, view, refresher, rules, executor, clock, equivalences, swaps);
+    }
+
     /** Called on any thread; must not block. */
     @FunctionalInterface
     public interface RoleSwaps {

@@ -3,10 +3,15 @@ package io.quorate.app.kv;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import picocli.CommandLine;
 
 class KvAddressesTest {
 
@@ -16,11 +21,11 @@ class KvAddressesTest {
     @CsvSource({
         "-,               -,               10.0.0.7:11000, 10.0.0.7:12000, :11000",
         ":11001,          -,               10.0.0.7:11001, 10.0.0.7:12001, :11001",
-        "127.0.0.1:11001, -,               10.0.0.7:11001, 10.0.0.7:12001, :11001",
-        "localhost:11001, localhost:13001, 10.0.0.7:11001, 10.0.0.7:13001, :11001",
+        "127.0.0.1:11001, -,               127.0.0.1:11001, 127.0.0.1:12001, 127.0.0.1:11001",
+        "localhost:11001, localhost:13001, localhost:11001, localhost:13001, localhost:11001",
         "-,               :12002,          10.0.0.7:11002, 10.0.0.7:12002, :11002",
         "192.0.2.9:8000,  -,               192.0.2.9:8000, 192.0.2.9:9000, 192.0.2.9:8000",
-        "10.0.0.7:11001,  10.0.0.7:12001,  10.0.0.7:11001, 10.0.0.7:12001, :11001",
+        "10.0.0.7:11001,  10.0.0.7:12001,  10.0.0.7:11001, 10.0.0.7:12001, 10.0.0.7:11001",
     })
     void oneAddressFollowsFromTheOther(String http, String raft, String atHttp, String atRaft, String listen) {
         KvAddresses addresses = KvAddresses.of(given(http), given(raft), OWN);
@@ -56,6 +61,17 @@ class KvAddressesTest {
         assertThat(addresses.isSelf("127.0.0.1:11002", OWN)).isFalse();
         assertThat(addresses.isSelf("10.0.0.8:11001", OWN)).isFalse();
         assertThat(KvAddresses.filled(":11002", OWN)).isEqualTo("10.0.0.7:11002");
+    }
+
+    @Test
+    void aNodeWithALogFromTheFirstReleaseKeepsItsName(@TempDir Path folder) throws IOException {
+        KvOptions options = CommandLine.populateCommand(
+                new KvOptions(), "--haddr=127.0.0.1:11001", "--rmem=false", "--rdir=" + folder);
+        assertThat(options.addresses(OWN).nodeId()).isEqualTo("127.0.0.1:11001,127.0.0.1:12001");
+
+        Files.writeString(folder.resolve("kv.conf.json"), "{\"NodeId\" : \"10.0.0.7:11001,10.0.0.7:12001\"}");
+        assertThat(options.addresses(OWN))
+                .isEqualTo(new KvAddresses("10.0.0.7:11001", "10.0.0.7:12001", "127.0.0.1:11001"));
     }
 
     private static Optional<String> given(String text) {

@@ -121,6 +121,7 @@ class CatalogueTest {
                         "ProbeOwnersReplica=1",
                         "ProbeDataCenterFallback={}",
                         "HTTPMutationsByGet=true",
+                        "HTTPAllowedOrigins=[]",
                         "MySQLTopologyBindAddress=",
                         "ConsulCAFile=",
                         "ConsulSkipVerify=false",

@@ -1,0 +1,49 @@
+package io.quorate.cli;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ArrayNode;
+import com.fasterxml.jackson.databind.node.JsonNodeFactory;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import java.util.HexFormat;
+import java.util.Set;
+import java.util.regex.Pattern;
+
+/** Escapes text from a node before the client adds its own colours and line breaks. The escapes are valid in JSON. */
+final class TerminalText {
+
+    private static final Pattern CONTROL =
+            Pattern.compile("[\\p{Cc}\\p{Zl}\\p{Zp}\\x{202a}-\\x{202e}\\x{2066}-\\x{2069}&&[^\\n\\t]]");
+
+    private TerminalText() {}
+
+    /** Keeps line breaks and tabs. */
+    static String block(String text) {
+        return CONTROL.matcher(text)
+                .replaceAll(found ->
+                        "\\\\u" + HexFormat.of().toHexDigits(found.group().charAt(0)));
+    }
+
+    static String line(String text) {
+        return block(text).replace("\n", "\\n").replace("\t", "\\t");
+    }
+
+    /** A copy in which every string and field name is one {@link #line}, except fields that the caller splits into lines. */
+    static JsonNode fields(JsonNode node, Set<String> multiLine) {
+        if (node.isObject()) {
+            ObjectNode copy = JsonNodeFactory.instance.objectNode();
+            node.fieldNames()
+                    .forEachRemaining(name -> copy.set(
+                            line(name),
+                            multiLine.contains(name) && node.get(name).isTextual()
+                                    ? copy.textNode(block(node.get(name).asText()))
+                                    : fields(node.get(name), multiLine)));
+            return copy;
+        }
+        if (node.isArray()) {
+            ArrayNode copy = JsonNodeFactory.instance.arrayNode();
+            node.forEach(element -> copy.add(fields(element, multiLine)));
+            return copy;
+        }
+        return node.isTextual() ? JsonNodeFactory.instance.textNode(line(node.asText())) : node;
+    }
+}

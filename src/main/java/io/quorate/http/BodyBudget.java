@@ -1,0 +1,100 @@
+package io.quorate.http;
+
+import akka.actor.typed.ActorSystem;
+import akka.http.javadsl.model.HttpEntity;
+import akka.http.javadsl.model.HttpRequest;
+import akka.http.scaladsl.model.EntityStreamSizeException;
+import akka.stream.Materializer;
+import akka.util.ByteString;
+import io.quorate.log.LogUnavailable;
+import java.io.ByteArrayOutputStream;
+import java.time.Duration;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.Executor;
+import java.util.concurrent.TimeoutException;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Function;
+
+/** Bounds the bytes of request bodies from their arrival until their answer. Thread-safe. */
+final class BodyBudget {
+
+    private static final Duration TIMEOUT = Duration.ofSeconds(10);
+
+    private final Materializer materializer;
+    private final Executor threads;
+    private final long limit;
+    private final AtomicLong used = new AtomicLong();
+
+    BodyBudget(ActorSystem<?> system, long limit) {
+        this.materializer = HttpThreads.materializer(system);
+        this.threads = HttpThreads.requests(system);
+        this.limit = limit;
+    }
+
+    /** Fails with {@link Bodies.TooLong} past {@code maxBytes}, and with {@link LogUnavailable} past the budget. */
+    <T> CompletionStage<T> read(HttpRequest request, int maxBytes, Function<ByteString, CompletionStage<T>> handler) {
+        Body body = new Body();
+        CompletionStage<T> answer;
+        if (request.entity() instanceof HttpEntity.Strict strict
+                && strict.getData().size() <= maxBytes) {
+            body.append(strict.getData());
+            answer = CompletableFuture.completedFuture(body)
+                    .thenApply(Body::bytes)
+                    .thenCompose(handler);
+        } else {
+            answer = request.entity()
+                    .withSizeLimit(maxBytes)
+                    .getDataBytes()
+                    .completionTimeout(TIMEOUT)
+                    .runForeach(body::append, materializer)
+                    .exceptionallyCompose(
+                            failure -> CompletableFuture.failedFuture(explained(Failures.cause(failure), maxBytes)))
+                    .thenComposeAsync(done -> handler.apply(body.bytes()), threads);
+        }
+        return answer.whenComplete((done, failure) -> body.release());
+    }
+
+    private static Throwable explained(Throwable failure, int maxBytes) {
+        if (failure instanceof TimeoutException) {
+            return new BadRequest("the body did not arrive within " + TIMEOUT.toSeconds() + " s; send it again");
+        }
+        return failure instanceof EntityStreamSizeException ? new Bodies.TooLong(maxBytes) : failure;
+    }
+
+    private final class Body {
+        private ByteArrayOutputStream received = new ByteArrayOutputStream();
+        private long reserved;
+        private boolean isRefused;
+
+        /** A refused body is still drained, so that the client gets the answer instead of a reset connection. */
+        synchronized void append(ByteString chunk) {
+            if (isRefused) {
+                return;
+            }
+            reserved += chunk.size();
+            isRefused = used.addAndGet(chunk.size()) > limit;
+            if (isRefused) {
+                release();
+            } else {
+                received.writeBytes(chunk.toArrayUnsafe());
+            }
+        }
+
+        synchronized ByteString bytes() {
+            if (isRefused) {
+                throw new LogUnavailable(
+                        "key writes in progress exceed " + limit + " bytes; retry, or send fewer at once");
+            }
+            byte[] all = received.toByteArray();
+            received = new ByteArrayOutputStream(0);
+            return ByteString.fromArrayUnsafe(all);
+        }
+
+        synchronized void release() {
+            used.addAndGet(-reserved);
+            reserved = 0;
+            received = new ByteArrayOutputStream(0);
+        }
+    }
+}

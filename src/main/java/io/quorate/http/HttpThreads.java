@@ -1,0 +1,33 @@
+package io.quorate.http;
+
+import akka.actor.typed.ActorSystem;
+import akka.actor.typed.DispatcherSelector;
+import akka.stream.ActorMaterializer;
+import akka.stream.ActorMaterializerSettings;
+import akka.stream.Materializer;
+import java.util.concurrent.Executor;
+
+/** The dispatchers of HTTP work, which shares no thread with Raft, probes or recoveries. */
+final class HttpThreads {
+
+    private static final String REQUESTS = "quorate.http";
+
+    private HttpThreads() {}
+
+    static Executor requests(ActorSystem<?> system) {
+        return system.dispatchers().lookup(DispatcherSelector.fromConfig(REQUESTS));
+    }
+
+    static Executor blocking(ActorSystem<?> system) {
+        return system.dispatchers().lookup(DispatcherSelector.fromConfig("quorate.http-io"));
+    }
+
+    /** Runs TLS, parsing and handlers; ends with the actor system. */
+    @SuppressWarnings("deprecation") // Akka 2.8 has no other way to give a materializer a dispatcher.
+    static Materializer materializer(ActorSystem<?> system) {
+        return ActorMaterializer.create(
+                ActorMaterializerSettings.create(system.classicSystem()).withDispatcher(REQUESTS),
+                system.classicSystem(),
+                "http");
+    }
+}

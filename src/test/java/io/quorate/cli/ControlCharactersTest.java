@@ -1,0 +1,44 @@
+package io.quorate.cli;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.quorate.client.ScriptedNode;
+import java.util.List;
+import java.util.Map;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+class ControlCharactersTest {
+
+    /** In JSON, and as it must be printed. */
+    private static final String ESCAPED = "a\\nb\\u001b[2J\\u009b";
+
+    private static RecordedTerminal run(ScriptedNode.Reply reply, String... line) {
+        try (ScriptedNode node = new ScriptedNode()) {
+            node.script(asked -> reply);
+            RecordedTerminal terminal = RecordedTerminal.ofProgram();
+            terminal.run(Map.of("QUORATE_API", node.address()), List.of(line));
+            return terminal;
+        }
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"text", "table", "json"})
+    void aliasesAndTagsAreEscaped(String output) {
+        var clusters = ScriptedNode.Reply.json(
+                "[{\"ClusterName\":\"db1:3306\",\"ClusterAlias\":\"" + ESCAPED + "\",\"CountInstances\":3}]");
+        assertThat(run(clusters, "clusters-alias", "--output", output).printed())
+                .containsIgnoringCase(ESCAPED);
+        assertThat(run(ScriptedNode.Reply.json("[\"" + ESCAPED + "\"]"), "tags", "db1:3306", "--output", output)
+                        .printed())
+                .containsIgnoringCase(ESCAPED);
+    }
+
+    @Test
+    void errorsAreEscaped() {
+        assertThat(run(ScriptedNode.Reply.error(500, ESCAPED, "null"), "clusters")
+                        .complained())
+                .contains(ESCAPED);
+    }
+}

@@ -1,0 +1,87 @@
+package io.quorate.config;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+class SecurityChecksTest {
+
+    private final ConfigFiles files;
+
+    SecurityChecksTest(@TempDir Path directory) {
+        files = new ConfigFiles(directory).write("base.json", "{\"ListenAddress\": \"127.0.0.1:3000\"}");
+    }
+
+    /** Each warning begins with the key to change. */
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', textBlock = """
+            ''                   | "ListenAddress": "[::1]:3000"
+            ''                   | "ListenAddress": "", "ListenSocket": "q.sock"
+            ''                   | "ListenAddress": ":3000", $TLS, $BASIC
+            ''                   | "ListenAddress": ":3000", $TLS, $MUTUAL, "SSLCAFile": "ca"
+            ''                   | $RAFT
+            ''                   | $RAFT, "RaftBind": "10.0.0.1", "RaftTLSEnabled": true, $TLS, "SSLCAFile": "ca"
+            UseMutualTLS         | $MUTUAL
+            SSLCAFile            | $TLS, $MUTUAL
+            SSLValidOUs          | $TLS, "SSLValidOUs": ["dba"]
+            SSLCertFile          | "SSLCertFile": "c"
+            SSLSkipVerify        | $TLS, "SSLSkipVerify": true
+            HTTPAuthUser         | "HTTPAuthUser": "u"
+            HTTPAuthPassword     | "AuthenticationMethod": "basic", "HTTPAuthUser": "u"
+            HTTPAuthPassword     | "AuthenticationMethod": "token", "HTTPAuthUser": "u"
+            PowerAuthUsers       | "PowerAuthUsers": ["ann"]
+            PowerAuthGroups      | "AuthenticationMethod": "proxy", "PowerAuthGroups": ["dba"]
+            ListenAddress        | "ListenAddress": ":3000"
+            ListenAddress        | "ListenAddress": "10.0.0.1:3000", $TLS
+            ListenAddress        | "ListenAddress": ":3000", "AuthenticationMethod": "proxy"
+            UseSSL               | "ListenAddress": ":3000", $BASIC
+            HTTPAllowedOrigins   | "HTTPAllowedOrigins": ["*"]
+            HTTPAllowedOrigins   | "HTTPAllowedOrigins": ["portal.test"]
+            RaftBind             | $RAFT, "RaftBind": "10.0.0.1"
+            RaftTLSCertFile      | $RAFT, "RaftTLSCertFile": "c"
+            ConsulCAFile         | "ConsulAddress": "consul.test", "ConsulCAFile": "ca"
+            EtcdCAFile           | "EtcdAddress": "etcd.test", "EtcdCAFile": "ca"
+            MySQLTopologySSLCAFile | "MySQLTopologySSLCAFile": "ca", "MySQLTopologyUseMixedTLS": false
+            """)
+    void namesWhatIsInsecure(String key, String settings) {
+        files.write(
+                "a.json",
+                "{"
+                        + settings.replace("$TLS", "'UseSSL': true, 'SSLCertFile': 'c', 'SSLPrivateKeyFile': 'k'")
+                                .replace(
+                                        "$BASIC",
+                                        "'AuthenticationMethod': 'basic', 'HTTPAuthUser': 'u', 'HTTPAuthPassword': 'p'")
+                                .replace("$MUTUAL", "'UseMutualTLS': true, 'SSLValidOUs': ['dba']")
+                                .replace("$RAFT", "'RaftEnabled': true, 'RaftDataDir': 'raft'")
+                                .replace('\'', '"')
+                        + "}");
+        CheckConfig.Report report =
+                CheckConfig.run(List.of(Path.of("base.json"), Path.of("a.json")), files.surroundings());
+
+        assertThat(report.exitCode()).as(report.text()).isZero();
+        assertThat(Pattern.compile("warning: (\\w+)")
+                        .matcher(report.text())
+                        .results()
+                        .map(found -> found.group(1))
+                        .collect(Collectors.joining(" ")))
+                .as(report.text())
+                .isEqualTo(key);
+    }
+
+    @Test
+    void theQuickStartBindsToLoopback() throws IOException {
+        Configuration quickStart = files.withVariables(Map.of("QUORATE_TOPOLOGY_PASSWORD", "p"))
+                .good(Files.readString(Path.of("conf/quorate-sqlite.conf.json")));
+        assertThat(quickStart.text("ListenAddress")).isEqualTo("127.0.0.1:3000");
+    }
+}

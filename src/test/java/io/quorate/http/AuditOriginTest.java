@@ -1,0 +1,74 @@
+package io.quorate.http;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import akka.http.javadsl.model.AttributeKeys;
+import akka.http.javadsl.model.HttpRequest;
+import akka.http.javadsl.model.RemoteAddress;
+import akka.http.javadsl.model.headers.RawHeader;
+import io.quorate.log.FakeGroup;
+import io.quorate.model.AuditRecord;
+import java.net.InetAddress;
+import java.net.UnknownHostException;
+import java.util.List;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+/** Requests are handed to the node in memory; the addresses are only attributes. */
+class AuditOriginTest {
+
+    private final FakeGroup group = FakeGroup.ofThree();
+    private final TestNode node = TestNode.audited(group);
+
+    @AfterEach
+    void stop() {
+        node.close();
+    }
+
+    private void send(String from, HttpRequest request) throws UnknownHostException {
+        node.send(request.addAttribute(AttributeKeys.remoteAddress, RemoteAddress.create(InetAddress.getByName(from))));
+    }
+
+    private List<AuditRecord> records() {
+        return node.log.state().audits().records();
+    }
+
+    /** These two headers are all that a follower of any version adds. */
+    @ParameterizedTest
+    @CsvSource({
+        "10.0.0.2, n2, 10.0.0.7, 10.0.0.7 via 10.0.0.2",
+        "127.0.0.1, named, 10.0.0.7, 10.0.0.7 via 127.0.0.1",
+        "10.0.0.9, n2, 10.0.0.7, 10.0.0.9",
+        "10.0.0.2, n9, 10.0.0.7, 10.0.0.2",
+        "10.0.0.1, n1, 10.0.0.7, 10.0.0.1",
+        "10.0.0.2, n2, the boss, 10.0.0.2"
+    })
+    void onlyAPeerCanNameTheClient(String from, String member, String claimed, String recorded)
+            throws UnknownHostException {
+        group.put("named", "localhost:10008", "http://localhost:3000", true);
+        send(
+                from,
+                HttpRequest.GET("/api/tag/db1/3306/a/b")
+                        .addHeader(RawHeader.create("X-Quorate-Forwarded", member))
+                        .addHeader(RawHeader.create("X-Forwarded-For", "10.9.9.9, " + claimed)));
+        assertThat(records()).extracting(AuditRecord::by).containsExactly(recorded);
+    }
+
+    @Test
+    void keyWritesMembershipChangesAndSignInsAreAudited() throws UnknownHostException {
+        String token = node.get("/api/generate-access-token/ann").details().asText();
+        send("10.0.0.9", HttpRequest.GET("/web/access-token?publicToken=" + token));
+        send("10.0.0.9", HttpRequest.POST("/hraftd/key").withEntity("{\"mysql/master/shop\":\"hunter2\"}"));
+        send("10.0.0.9", HttpRequest.DELETE("/hraftd/key/other"));
+        send("10.0.0.9", HttpRequest.DELETE("/hraftd/raft/remove").withEntity("{\"id\":\"n3\"}"));
+        assertThat(records())
+                .filteredOn(record -> record.by().equals("10.0.0.9"))
+                .extracting(AuditRecord::type)
+                .containsExactlyInAnyOrder("acquire-access-token", "put-key", "delete-key", "raft-remove");
+        assertThat(records().toString())
+                .contains("mysql/master/shop", "other", "n3")
+                .doesNotContain("hunter2", token);
+    }
+}

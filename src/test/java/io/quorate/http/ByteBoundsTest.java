@@ -1,0 +1,103 @@
+package io.quorate.http;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import akka.http.javadsl.model.HttpEntities;
+import akka.http.javadsl.model.HttpRequest;
+import akka.stream.javadsl.Sink;
+import akka.stream.javadsl.SinkQueueWithCancel;
+import akka.stream.javadsl.Source;
+import akka.util.ByteString;
+import io.quorate.api.HraftdJson;
+import io.quorate.api.Json;
+import io.quorate.log.LogUnavailable;
+import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+
+class ByteBoundsTest {
+
+    private final TestNode node = new TestNode();
+
+    @AfterEach
+    void stop() {
+        node.close();
+    }
+
+    private SinkQueueWithCancel<ByteString> connect(EventBuffers buffers, List<EventBuffers.Client> clients) {
+        return buffers.open(ByteString.fromString("hello"), ByteString::emptyByteString, clients::add, client -> {})
+                .entity()
+                .getDataBytes()
+                .drop(1)
+                .runWith(Sink.queue(), node.system);
+    }
+
+    @Test
+    void stalledClientsShareOneLimitAndDoNotAffectAReader() {
+        EventBuffers buffers = new EventBuffers(1_000_000, HttpThreads.requests(node.system));
+        List<EventBuffers.Client> clients = new ArrayList<>();
+        SinkQueueWithCancel<ByteString> reader = connect(buffers, clients);
+        for (int i = 0; i < 50; i++) {
+            connect(buffers, clients);
+        }
+
+        for (int i = 0; i < 30; i++) {
+            String event = i + "v".repeat(100_000);
+            clients.forEach(client -> client.offer(event));
+            assertThat(buffers.usedBytes()).isLessThanOrEqualTo(1_000_000);
+            StringBuilder read = new StringBuilder();
+            while (read.length() < event.length()) {
+                read.append(TestNode.await(reader.pull()).orElseThrow().utf8String());
+            }
+            assertThat(read.toString()).isEqualTo(event);
+        }
+
+        assertThat(buffers.usedBytes()).isZero();
+        assertThat(clients.stream().filter(client -> client.offer("more"))).containsExactly(clients.get(0));
+    }
+
+    @Test
+    void bodiesCountUntilTheyAreAnswered() {
+        BodyBudget budget = new BodyBudget(node.system, 1_000);
+        ByteString chunk = ByteString.fromString("x".repeat(200));
+        HttpRequest strict = HttpRequest.POST("/").withEntity("x".repeat(600));
+        HttpRequest chunked = strict.withEntity(
+                HttpEntities.createChunked(Answer.JSON, Source.repeat(chunk).take(5)));
+        CompletableFuture<Integer> pending = new CompletableFuture<>();
+        budget.read(strict, 1_000, body -> pending);
+
+        for (HttpRequest request : List.of(strict, chunked)) {
+            assertThatThrownBy(() -> size(budget, request, 1_000)).hasRootCauseInstanceOf(LogUnavailable.class);
+            assertThatThrownBy(() -> size(budget, request, 300)).hasRootCauseInstanceOf(Bodies.TooLong.class);
+        }
+        pending.complete(0);
+        assertThat(size(budget, chunked, 1_000)).isEqualTo(1_000);
+    }
+
+    private static int size(BodyBudget budget, HttpRequest request, int maxBytes) {
+        return TestNode.await(budget.read(request, maxBytes, body -> CompletableFuture.completedFuture(body.size())));
+    }
+
+    @Test
+    void largeListingsAreStreamedUnchangedAndLimitedInNumber() {
+        for (String key : List.of("a", "b", "c")) {
+            node.send(HttpRequest.POST("/hraftd/key").withEntity("{\"" + key + "\":\"" + "v".repeat(200_000) + "\"}"));
+        }
+        for (int limit = 0; limit < 20; limit++) {
+            assertThat(node.get("/hraftd/list?limit=" + limit).body().getBytes(StandardCharsets.UTF_8))
+                    .isEqualTo(Json.bytes(HraftdJson.list(node.log.state().keyValues(), "", limit)));
+        }
+        assertThat(IntStream.range(0, 12)
+                        .map(unread -> node.raw(HttpRequest.GET("/hraftd/list"))
+                                .status()
+                                .intValue()))
+                .startsWith(200)
+                .contains(503);
+        assertThat(node.get("/hraftd/list?prefix=a").status()).isEqualTo(200);
+    }
+}

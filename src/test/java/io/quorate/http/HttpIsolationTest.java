@@ -1,0 +1,52 @@
+package io.quorate.http;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Semaphore;
+import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.Test;
+
+class HttpIsolationTest {
+
+    /** Raft's transport, the probers and the supervisors all run on the default dispatcher. */
+    @Test
+    void stuckRequestsLeaveTheDefaultDispatcherFree() throws InterruptedException {
+        int threads = Math.min(64, Math.max(4, Runtime.getRuntime().availableProcessors()));
+        Semaphore entered = new Semaphore(0);
+        CompletableFuture<Reloading.Outcome> release = new CompletableFuture<>();
+        Reloading stuck = () -> {
+            entered.release();
+            return CompletableFuture.completedFuture(release.join());
+        };
+        List<RawClient> clients = new ArrayList<>();
+        try (TestNode node = new TestNode()) {
+            Ports p = node.ports;
+            Ports ports = new Ports(
+                    p.readModel(),
+                    p.log(),
+                    p.discovery(),
+                    p.recovery(),
+                    p.operations(),
+                    p.hostNames(),
+                    p.clock(),
+                    p.seat(),
+                    p.audit(),
+                    stuck);
+            HttpServer server = TestNode.await(HttpServer.start(node.system, Settings.onLoopback(0), ports));
+            for (int i = 0; i < threads; i++) {
+                clients.add(new RawClient(server.address())
+                        .send("GET /api/reload-configuration HTTP/1.1\r\nHost: x\r\n\r\n"));
+                assertThat(entered.tryAcquire(60, TimeUnit.SECONDS)).isTrue();
+            }
+            assertThat(CompletableFuture.runAsync(() -> {}, node.system.executionContext()))
+                    .succeedsWithin(Duration.ofSeconds(20));
+        } finally {
+            release.complete(new Reloading.Outcome(true, ""));
+            clients.forEach(RawClient::close);
+        }
+    }
+}
