@@ -75,10 +75,11 @@ class DeadPrimaryIT {
             connecting.replication().start();
 
             RecoveryRecord recovery = fixture.awaitRecovery();
-            assertThat(fixture.steps(recovery))
-                    .contains(connecting.key() + " follows "
-                            + recovery.successor().orElseThrow()
-                            + " as soon as it can be stopped, in a minute at the latest");
+            assertThat(recovery.successor().orElseThrow()).isNotEqualTo(connecting.key());
+            assertThat(recovery.result().orElseThrow().lostReplicas()).isEmpty();
+            assertThat(fixture.node().readModel().state().recoveries().servers().of(connecting.key()))
+                    .as("left to the background retry")
+                    .isPresent();
             fixture.aftermathOf(recovery).isFollowedByAll().lost(fixture.primary());
         }
     }

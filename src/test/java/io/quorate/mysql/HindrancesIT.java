@@ -3,6 +3,8 @@ package io.quorate.mysql;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.catchThrowableOfType;
 
+import io.quorate.model.BinlogCoordinates;
+import io.quorate.model.Blockage;
 import io.quorate.model.Instance;
 import io.quorate.model.ProbeFailure.Kind;
 import io.quorate.sandbox.FreePort;
@@ -18,6 +20,8 @@ import java.sql.Statement;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
+import java.util.Optional;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
@@ -148,6 +152,7 @@ class HindrancesIT {
                     .atMost(PATIENCE)
                     .until(() -> replica.queryOne("SELECT 1 FROM information_schema.tables WHERE table_schema = 'app'")
                             .isPresent());
+            assertIdleLocksAreFound(replica, line);
             try (Connection backup = connect(replica);
                     Statement lock = backup.createStatement()) {
                 lock.execute("LOCK TABLES app.t READ");
@@ -157,10 +162,44 @@ class HindrancesIT {
                     assertThat(seen.isReplicating()).isTrue();
                     assertThat(seen.hindrances().appliersWaitFor()).startsWith("Waiting for ");
                 });
+                assertThat(line.clients().blockage(true)).contains(Blockage.APPLIER_WAITING);
             }
             Awaitility.await()
                     .atMost(PATIENCE)
                     .until(() -> line.probe().hindrances().appliersWaitFor().isEmpty());
         }
+    }
+
+    /** No applier waits for these locks, so only the lock itself can show. */
+    private static void assertIdleLocksAreFound(SandboxServer replica, ServerGateway line) throws Exception {
+        boolean isMariaDb = replica.distribution().isMariaDb();
+        Map<String, Blockage> locks = isMariaDb
+                ? Map.of(
+                        "FLUSH TABLES WITH READ LOCK", Blockage.GLOBAL_READ_LOCK,
+                        "BACKUP STAGE START;BACKUP STAGE BLOCK_COMMIT", Blockage.GLOBAL_READ_LOCK)
+                : Map.of(
+                        "FLUSH TABLES WITH READ LOCK", Blockage.GLOBAL_READ_LOCK,
+                        "LOCK INSTANCE FOR BACKUP", Blockage.BACKUP_LOCK,
+                        "LOCK TABLES app.t READ", Blockage.TABLE_LOCK);
+        Awaitility.await()
+                .atMost(PATIENCE)
+                .until(() -> line.probe().channel().orElseThrow().isSqlThreadUpToDate());
+        Optional<BinlogCoordinates> logEnd = line.readLogEnd();
+        for (Map.Entry<String, Blockage> lock : locks.entrySet()) {
+            try (Connection backup = replica.connect();
+                    Statement statement = backup.createStatement()) {
+                for (String sql : lock.getKey().split(";", -1)) {
+                    statement.execute(sql);
+                }
+                assertThat(line.clients().blockage(false)).as(lock.getKey()).contains(lock.getValue());
+                if (!isMariaDb) {
+                    assertThat(line.probe().hindrances().heldLock()).contains(lock.getValue());
+                }
+            }
+            Awaitility.await()
+                    .atMost(PATIENCE)
+                    .until(() -> line.clients().blockage(true).isEmpty());
+        }
+        assertThat(line.readLogEnd()).as("the checks write nothing").isEqualTo(logEnd);
     }
 }

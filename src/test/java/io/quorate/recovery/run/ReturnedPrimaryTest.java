@@ -40,6 +40,17 @@ class ReturnedPrimaryTest {
     private final FakeServer candidate = incident.servers.server("db2");
 
     @Test
+    void aRestoredServerAtItsAddressIsMadeReadOnlyAndReplaced() {
+        Incident restored = new Incident(KIT, BLOCKING, DRAWING.replace("refused gtid=1-905", "refused gtid=1-10"));
+        restored.meanwhile.put(HookPoint.PRE_FAILOVER, restored.servers.server("db1")::comeUp);
+
+        RecoveryRecord.Result result = result(restored.recover(incident.automatic()));
+
+        assertThat(result.successor()).contains(Topologies.key("db2"));
+        assertThat(restored.servers.server("db1").isWritable()).isFalse();
+    }
+
+    @Test
     void itIsLeftAloneWhenItAnswersAfterTheHooks() {
         incident.meanwhile.put(HookPoint.PRE_FAILOVER, old::comeUp);
         RecoveryRecord.Result result = result(incident.recover());
@@ -143,6 +154,6 @@ class ReturnedPrimaryTest {
         for (String name : List.of("db2", "db3", "db4")) {
             assertThat(incident.servers.server(name).calls()).allMatch(call -> call.equals("readStatus"));
         }
-        assertThat(old.calls()).allMatch(call -> call.equals("ping"));
+        assertThat(old.calls()).allMatch(call -> call.equals("ping") || call.equals("probe"));
     }
 }

@@ -13,6 +13,7 @@ import io.quorate.model.RecoveryKind;
 import io.quorate.model.RecoveryRecord;
 import io.quorate.model.ServerStatus;
 import io.quorate.model.ServerStatus.State;
+import io.quorate.model.Topologies;
 import io.quorate.mysql.ReplicationThreads;
 import io.quorate.mysql.ServerException;
 import io.quorate.mysql.ServerGateway;
@@ -219,6 +220,37 @@ class StuckReplicaTest {
         assertThat(result(incident.recover()).successor()).contains(key("db2"));
 
         assertThat(server("db2").calls()).doesNotContain("setSemiSyncSource true");
+    }
+
+    @Test
+    void aSilentPrimaryGetsTheWholeStallTimeWhileAReplicaCouldAcknowledgeForIt() {
+        String drawing = """
+                db1 primary unreachable failing=7s semi-sync-active semi-sync-timeout=1h gtid=1-905
+                + db2 io-error semi-sync-replica gtid=1-905
+                + db3 io-error semi-sync-replica gtid=1-900
+                """;
+        incident = incident(drawing);
+        server("db3").failOn("stop", ProbeFailure.Kind.TIMEOUT);
+        CompletableFuture<Instant> promotedAt = new CompletableFuture<>();
+        server("db2").before("reset", () -> promotedAt.complete(Instant.now()));
+        Instant now = Instant.now();
+
+        incident.recover(Assignment.automatic(
+                Incident.UID, incident.failure(), Optional.of(RecoveryKind.PRIMARY), Topologies.parse(drawing, now)));
+
+        assertThat(promotedAt.getNow(Instant.MIN)).isAfterOrEqualTo(now.plusSeconds(1));
+    }
+
+    @Test
+    void aCatchUpEndsAsSoonAsTheSqlThreadFails() {
+        server("db3").diverge();
+
+        assertThat(result(incident.recover(incident.forced(Optional.of("db3")))).successor())
+                .isEmpty();
+
+        assertThat(server("db3").calls())
+                .filteredOn(call -> call.startsWith("awaitExecuted"))
+                .hasSize(1);
     }
 
     @Test

@@ -1,0 +1,108 @@
+package io.quorate.recovery.run;
+
+import io.quorate.analysis.StallPolicy;
+import io.quorate.hooks.HookContext;
+import io.quorate.hooks.HookPoint;
+import io.quorate.model.InstanceKey;
+import io.quorate.model.Member;
+import io.quorate.model.ServerIdentity;
+import io.quorate.recovery.plan.Measurement;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.HashSet;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+
+/** What a {@link PrimaryReplacement} checks about the failed primary before another server takes writes. */
+final class FailedPrimaryChecks {
+
+    private static final Duration IDENTIFIES_WITHIN = Duration.ofSeconds(2);
+
+    private final Workplace place;
+    private final Assignment assignment;
+    private final InstanceKey failed;
+    private boolean haveHooksRun;
+
+    FailedPrimaryChecks(Workplace place) {
+        this.place = place;
+        this.assignment = place.assignment();
+        this.failed = assignment.failure().key();
+    }
+
+    /** Whether any server answers at its address; false for a primary that is replaced although it lives. */
+    CompletionStage<Boolean> answers() {
+        return assignment.isDespiteLife()
+                ? CompletableFuture.completedFuture(false)
+                : place.lookout().look();
+    }
+
+    /**
+     * Evidence that the primary is back with its data. A wiped or restored server at its address is none.
+     *
+     * @param reconnected a replica that has connected to the address since the diagnosis
+     */
+    CompletionStage<Optional<String>> evidenceOfReturn(Optional<InstanceKey> reconnected) {
+        if (reconnected.isPresent() && !assignment.isDespiteLife()) {
+            return ifSameServer(reconnected.get() + " is connected to " + failed + " again");
+        }
+        return answers()
+                .thenCompose(answers -> answers
+                        ? ifSameServer(failed + " answers again")
+                        : CompletableFuture.completedFuture(Optional.empty()));
+    }
+
+    /** In doubt it is the same server. */
+    private CompletionStage<Optional<String>> ifSameServer(String evidence) {
+        Optional<ServerIdentity> before =
+                assignment.topology().member(failed).flatMap(Member::instance).map(ServerIdentity::of);
+        return place.look(failed, IDENTIFIES_WITHIN).thenApply(now -> {
+            if (before.flatMap(identity -> now.map(identity::isContinuedBy)).orElse(true)) {
+                return Optional.of(evidence);
+            }
+            place.record("the server at " + failed + " lacks the failed primary's data; the failover continues");
+            return Optional.empty();
+        });
+    }
+
+    /**
+     * How much longer a silent primary is waited for. The diagnosis shortens the wait on the assumption that its semi-sync
+     * replicas get stopped, which the freeze may have disproved.
+     */
+    Optional<Duration> remainingStall(Measurement frozen) {
+        if (assignment.isForced() || assignment.isDespiteLife()) {
+            return Optional.empty();
+        }
+        Set<InstanceKey> stopped = new HashSet<>(frozen.readings().keySet());
+        stopped.removeAll(frozen.connecting());
+        Instant now = place.with().clock().instant();
+        return StallPolicy.promoteNotBefore(
+                        assignment.topology(),
+                        failed,
+                        stopped,
+                        place.with()
+                                .policies()
+                                .of(assignment.failure().clusterName())
+                                .analysis())
+                .filter(now::isBefore)
+                .map(until -> Duration.between(now, until));
+    }
+
+    /** Runs the fencing hooks, once for however many candidates; the result is their veto. */
+    CompletionStage<Optional<String>> runFencingHooks(InstanceKey successor) {
+        if (assignment.skipsHooks() || haveHooksRun) {
+            return CompletableFuture.completedFuture(Optional.empty());
+        }
+        haveHooksRun = true;
+        HookContext context = HookContexts.before(
+                        assignment, place.policy(), place.with().node(), place.begun())
+                .withSuccessor(new HookContext.Successor(
+                        successor, HookContexts.aliasOf(assignment.topology().member(successor)), Optional.empty()));
+        return CompletableFuture.supplyAsync(
+                () -> place.hooks()
+                        .run(HookPoint.FENCING, context, event -> place.record(event.describe()))
+                        .veto(),
+                place.with().hookIo());
+    }
+}

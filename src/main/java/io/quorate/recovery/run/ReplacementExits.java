@@ -1,0 +1,125 @@
+package io.quorate.recovery.run;
+
+import io.quorate.model.InstanceKey;
+import io.quorate.model.RecoveryRecord;
+import io.quorate.operations.plan.Plan;
+import io.quorate.operations.run.PlanReport;
+import io.quorate.recovery.plan.Freeze;
+import io.quorate.recovery.plan.Preparation;
+import io.quorate.recovery.plan.PrimaryFailure;
+import io.quorate.recovery.plan.Refusal;
+import io.quorate.recovery.run.Repair.Repaired;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+
+/** The ways in which a {@link PrimaryReplacement} ends without a new primary, and what each of them undoes. */
+final class ReplacementExits {
+
+    private final Workplace place;
+    private final Progress progress;
+    private final LivingPrimary living;
+
+    /** Whether more was done to a server than to stop its I/O thread. */
+    private boolean isCandidateChanged;
+
+    ReplacementExits(Workplace place, Progress progress, LivingPrimary living) {
+        this.place = place;
+        this.progress = progress;
+        this.living = living;
+    }
+
+    void tookPromotionSteps(PlanReport report) {
+        progress.took(report);
+        isCandidateChanged |= !Progress.changed(report).isEmpty();
+    }
+
+    RecoveryRecord.Result failed(String reason) {
+        progress.error(reason);
+        place.record(reason);
+        return progress.failed();
+    }
+
+    RecoveryRecord.Result refused(Refusal refusal) {
+        refusal.reasons().forEach(this::failed);
+        return failed("nobody is promoted");
+    }
+
+    /** Leaves every server as it is. */
+    CompletionStage<Repaired> fail(String reason) {
+        return ended(failed(reason));
+    }
+
+    /** Leadership was lost, or the recovery was cancelled. */
+    CompletionStage<Repaired> interrupted(String reason) {
+        return CompletableFuture.completedFuture(new Repaired(failed("broken off: " + reason), Optional.of(reason)));
+    }
+
+    CompletionStage<Repaired> refusedBeforeFreeze(PrimaryFailure failure, Refusal refusal) {
+        RecoveryRecord.Result result = refused(refusal);
+        return living.areClientsTurnedAway() ? restorePrimary(failure, result) : ended(result);
+    }
+
+    CompletionStage<Repaired> refusedAfterFreeze(PrimaryFailure failure, Refusal refusal, Freeze freeze) {
+        return thaw(freeze, refused(refusal)).thenCompose(result -> restorePrimary(failure, result));
+    }
+
+    /** @param preparation names the replicas that an interrupted recovery may have stopped */
+    CompletionStage<Repaired> primaryBackBeforeFreeze(String evidence, Preparation preparation) {
+        if (place.assignment().inherited().isEmpty()) {
+            return fail("the primary came back before anything was done: " + evidence + "; nothing was changed");
+        }
+        return place.run(preparation.foldPreparation(Freeze::thaw, refusal -> Plan.NOTHING))
+                .thenCompose(thawed -> fail("the primary came back: " + evidence
+                        + "; its replicas are let go again, and nobody is promoted"));
+    }
+
+    /** Going on would lose what the primary has committed since its return. */
+    CompletionStage<Repaired> primaryBackAfterFreeze(String evidence, Freeze freeze) {
+        return thaw(
+                        freeze,
+                        failed("the primary came back while its replicas were cut off: " + evidence
+                                + "; they are let go again, and nobody is promoted"))
+                .thenCompose(ReplacementExits::ended);
+    }
+
+    CompletionStage<Repaired> fencingVetoed(PrimaryFailure failure, String veto, Freeze freeze) {
+        return thaw(
+                        freeze,
+                        failed(failure.failed() + " is not fenced, and may take writes: vetoed by " + veto
+                                + "; its replicas are let go again, and nobody is promoted"))
+                .thenCompose(result -> restorePrimary(failure, result));
+    }
+
+    /** The old primary answers and could not be made read-only. */
+    CompletionStage<Repaired> primaryStillWritable(PlanReport closing, InstanceKey candidate) {
+        return closing.fenced()
+                .map(this::interrupted)
+                .orElseGet(() -> fail(closing.failures().get(0).stateLeft() + "; so that " + candidate
+                        + ", which has forgotten its source, is not made writable; look at both"));
+    }
+
+    /** Lets a living primary take writes again, unless an operator forced its replacement. */
+    CompletionStage<Repaired> restorePrimary(PrimaryFailure failure, RecoveryRecord.Result result) {
+        return living.whyItStaysClosed(failure)
+                .map(this::fail)
+                .orElseGet(() -> living.reopen(failure).thenCompose(report -> ended(result)));
+    }
+
+    /** Restarts the I/O threads. If nothing else was changed, the next recovery is blocked only briefly. */
+    private CompletionStage<RecoveryRecord.Result> thaw(Freeze freeze, RecoveryRecord.Result result) {
+        return place.run(freeze.thaw()).thenApply(report -> {
+            if (isCandidateChanged
+                    || !report.failures().isEmpty()
+                    || place.assignment().isDespiteLife()) {
+                return result;
+            }
+            progress.undone();
+            return progress.failed();
+        });
+    }
+
+    private static CompletionStage<Repaired> ended(RecoveryRecord.Result result) {
+        return CompletableFuture.completedFuture(new Repaired(result, Optional.empty()));
+    }
+}

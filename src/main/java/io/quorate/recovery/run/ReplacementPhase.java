@@ -1,0 +1,36 @@
+package io.quorate.recovery.run;
+
+/** The phases of a {@link PrimaryReplacement}. The recovery can end in any of them. */
+enum ReplacementPhase {
+    /** Finds out how far an interrupted recovery got, if there was one. */
+    RESUME,
+    /** Reads the replicas and checks that the primary is still gone; changes nothing. */
+    INSPECT,
+    /** Stops the replicas' I/O threads and reads what each has received. */
+    FREEZE,
+    SELECT,
+    /** The candidate applies its relay logs and fetches what other replicas have. */
+    CATCH_UP,
+    /** Runs the fencing hooks. The last phase after which the replicas can return to the old primary. */
+    FENCE,
+    /** Resets the candidate's replication. */
+    PROMOTE,
+    MAKE_WRITABLE,
+    /** Publishes the new primary, repoints the replicas and checks that commits work. */
+    REPOINT;
+
+    /** The transition table. Going back to {@link #FREEZE} selects a candidate again. */
+    boolean leadsTo(ReplacementPhase next) {
+        return switch (this) {
+            case RESUME -> next == INSPECT || next == MAKE_WRITABLE;
+            case INSPECT -> next == FREEZE;
+            case FREEZE -> next == SELECT || next == FREEZE;
+            case SELECT -> next == CATCH_UP || next == FREEZE;
+            case CATCH_UP -> next == FENCE || next == FREEZE;
+            case FENCE -> next == PROMOTE;
+            case PROMOTE -> next == MAKE_WRITABLE || next == FREEZE;
+            case MAKE_WRITABLE -> next == REPOINT || next == FREEZE;
+            case REPOINT -> false;
+        };
+    }
+}
