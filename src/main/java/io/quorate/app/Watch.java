@@ -4,9 +4,9 @@ import akka.actor.typed.ActorRef;
 import akka.actor.typed.DispatcherSelector;
 import akka.actor.typed.javadsl.ActorContext;
 import io.quorate.app.foresight.FilterReport;
+import io.quorate.app.foresight.IncompleteDataTags;
 import io.quorate.app.foresight.LiveForesight;
 import io.quorate.app.foresight.NamedFilters;
-import io.quorate.app.foresight.PrivilegeWatch;
 import io.quorate.app.publishing.HeadPublishing;
 import io.quorate.audit.Audit;
 import io.quorate.config.Configuration;
@@ -29,6 +29,7 @@ import io.quorate.model.Observation;
 import io.quorate.model.ProbeFailure;
 import io.quorate.mysql.Accounts;
 import io.quorate.mysql.JdbcServerGateways;
+import io.quorate.operations.plan.ReplicaRanking;
 import io.quorate.operations.run.LiveQuestions;
 import io.quorate.operations.run.OperationReport;
 import io.quorate.operations.run.OperationRequest;
@@ -42,6 +43,7 @@ import io.quorate.readmodel.ClusterView;
 import io.quorate.readmodel.LiveReadModel;
 import io.quorate.readmodel.ProbeSample;
 import io.quorate.readmodel.ProbeSamples;
+import io.quorate.recovery.plan.FailoverRanking;
 import io.quorate.recovery.plan.outlook.Outlooks;
 import io.quorate.recovery.run.ForsakenRecoveries;
 import io.quorate.recovery.run.OnRequest;
@@ -189,13 +191,15 @@ final class Watch {
     }
 
     private OperatorOperations operations(FleetDiscovery discovery, Surroundings surroundings) {
+        ReplicaRanking ranking = (topology, source) ->
+                new FailoverRanking(surroundings.policies().of(topology.name()).recovery()).rank(topology, source);
         Workshop workshop = new Workshop(
                         keeper.node(),
                         log,
                         gateways,
                         key -> readModel.view().clusterOf(key).map(ClusterView::topology),
                         discovery::probe,
-                        live.part(ToOperations::policy),
+                        live.part(c -> ToOperations.policy(c).rankingBy(ranking)),
                         executor("quorate.operation-io"),
                         clock)
                 .telling(swapHooks(surroundings));
@@ -288,8 +292,7 @@ final class Watch {
     private Foresight foresight(Surroundings surroundings, Supplier<HookSets> hooks) {
         Supplier<NamedFilters> filters = live.part(NamedFilters::of);
         FilterReport.start(context.getSystem(), readModel, filters);
-        PrivilegeWatch privileges =
-                PrivilegeWatch.start(context.getSystem(), gateways, readModel, executor("quorate.operation-io"));
+        IncompleteDataTags.start(context.getSystem(), readModel, log);
         return new LiveForesight(
                 readModel,
                 cluster -> {
@@ -298,7 +301,6 @@ final class Watch {
                             policy.recovery(),
                             policy.analysis(),
                             hooks.get().vetoByMissingShell(),
-                            privileges.lacks(),
                             ToPolicy.asksForLag(configuration));
                 },
                 filters,

@@ -90,6 +90,13 @@ final class ReadinessText {
         OutlookText outlooks = new OutlookText(style);
         lines.addAll(Paragraph.lines(
                 "would be lost: ", answer.path("summary").path("risk").asText()));
+        JsonNode stall = answer.path("summary").path("stall");
+        if (stall.isObject()) {
+            lines.addAll(Paragraph.lines(
+                    "silent primary: ",
+                    "replaced after " + stall.path("waitMilliseconds").asLong() / 1000.0 + " s at the earliest; "
+                            + stall.path("reason").asText()));
+        }
         if (!answer.path("primary").isNull()) {
             lines.add("");
             lines.addAll(outlooks.lines(answer.path("primary")));

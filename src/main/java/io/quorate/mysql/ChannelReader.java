@@ -27,7 +27,10 @@ final class ChannelReader {
             "replicate_do_table",
             "replicate_ignore_table",
             "replicate_wild_do_table",
-            "replicate_wild_ignore_table");
+            "replicate_wild_ignore_table",
+            "replicate_rewrite_db",
+            "replicate_do_domain_ids",
+            "replicate_ignore_domain_ids");
 
     private final PeerNames names;
     private final GtidMemo gtids;
@@ -123,7 +126,12 @@ final class ChannelReader {
     }
 
     private static boolean isFiltered(Row row) {
-        return FILTERS.stream().anyMatch(filter -> !row.textOrEmpty(filter).isEmpty());
+        String sourceId = row.textOrEmpty("source_server_id", "master_server_id");
+        boolean ignoresSource = !sourceId.isEmpty()
+                && List.of(row.textOrEmpty("replicate_ignore_server_ids").split(", *", -1))
+                        .contains(sourceId);
+        return ignoresSource
+                || FILTERS.stream().anyMatch(filter -> !row.textOrEmpty(filter).isEmpty());
     }
 
     private static ChannelSecurity security(Row row) {

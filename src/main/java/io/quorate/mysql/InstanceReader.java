@@ -7,6 +7,7 @@ import io.quorate.model.Hindrances;
 import io.quorate.model.Instance;
 import io.quorate.model.InstanceKey;
 import io.quorate.model.Place;
+import io.quorate.model.Privileges;
 import io.quorate.model.PromotionRule;
 import io.quorate.model.ReplicationChannel;
 import io.quorate.model.ReplicationLag;
@@ -18,6 +19,8 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.SortedSet;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /** Makes an {@link Instance} of the answers of one probe. Used by one thread at a time. */
 final class InstanceReader {
@@ -66,7 +69,7 @@ final class InstanceReader {
                         .map(answer -> answer.trim().equals("1"))
                         .orElse(false),
                 credentialsAvailable(reading),
-                hindrances(reading));
+                hindrances(reading).withMissingPrivileges(missingPrivileges(reading)));
     }
 
     private static Hindrances hindrances(Reading reading) {
@@ -121,7 +124,8 @@ final class InstanceReader {
                 variables.isYes("log_replica_updates", "log_slave_updates"),
                 variables.textOrEmpty("binlog_format"),
                 variables.textOrEmpty("binlog_row_image"),
-                BinlogCoordinates.binary(end.textOrEmpty("file"), end.numberOrZero("position")));
+                BinlogCoordinates.binary(end.textOrEmpty("file"), end.numberOrZero("position")),
+                binlogFilter(end));
     }
 
     private GtidState gtid(Row variables) {
@@ -195,5 +199,20 @@ final class InstanceReader {
     private boolean credentialsAvailable(Reading reading) {
         return settings.queries().containsKey(Question.REPLICATION_CREDENTIALS)
                 || reading.rows(Part.CREDENTIALS).stream().anyMatch(row -> row.numberOrZero("available") > 0);
+    }
+
+    private static String binlogFilter(Row status) {
+        return Stream.of("binlog_do_db", "binlog_ignore_db")
+                .filter(column -> !status.textOrEmpty(column).isEmpty())
+                .map(column -> column + "=" + status.textOrEmpty(column))
+                .collect(Collectors.joining(" "));
+    }
+
+    /** Empty also when the grants were not read. */
+    private static List<String> missingPrivileges(Reading reading) {
+        List<String> grants = reading.rows(Part.GRANTS).stream()
+                .flatMap(row -> Row.firstOf(List.of(row)).stream())
+                .toList();
+        return grants.isEmpty() ? List.of() : Privileges.missing(grants, reading.version());
     }
 }

@@ -26,6 +26,8 @@ enum Part {
     UPTIME(Need.SELDOM),
     /** How many clients were refused for want of a connection, since the start. */
     REFUSALS(Need.SELDOM),
+    /** Privileges of the topology account; a replica is asked in every probe, since a failover depends on them. */
+    GRANTS(Need.SELDOM),
     /** Whether the account of the replication channel can be read. */
     CREDENTIALS(Need.SELDOM),
     /** Names of the variables that the server has; plugins bring and take some while it runs. */

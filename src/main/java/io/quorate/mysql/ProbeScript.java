@@ -120,6 +120,7 @@ final class ProbeScript {
         List<Part> parts = new ArrayList<>();
         for (Part part : Part.values()) {
             boolean isDue = part == Part.WAITING_APPLIERS ? hasBacklog : asksSeldom || !part.isSeldom();
+            isDue |= part == Part.GRANTS && isReplica;
             if (forms.containsKey(part) && !isRefused(part) && isDue && (part != Part.HELD_LOCKS || isReplica)) {
                 parts.add(part);
             }

@@ -77,6 +77,7 @@ record ServerProfile(
         }
         forms.put(Part.UPTIME, List.of("SHOW GLOBAL STATUS LIKE 'Uptime'"));
         forms.put(Part.REFUSALS, List.of("SHOW GLOBAL STATUS LIKE 'Connection_errors_max_connections'"));
+        forms.put(Part.GRANTS, List.of("SHOW GRANTS"));
         forms.put(Part.VARIABLE_NAMES, List.of(Variables.namesStatement()));
         if (!version.isMariaDb()) {
             forms.put(Part.CREDENTIALS, List.of(CREDENTIALS));

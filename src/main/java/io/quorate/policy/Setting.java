@@ -123,6 +123,28 @@ public enum Setting {
             (policy, cluster) -> policy.recovery().constraints().refusesKnownLoss(),
             (policy, isOn) -> policy.with(policy.recovery().constraints().withRefusalOfKnownLoss(isOn))),
 
+    PREVENT_LAST_RESORT(
+            "preventLastResort",
+            "Do not promote a replica with errant GTIDs, a minority version or a minority binlog format"
+                    + " unless an operator names it. Otherwise such a replica ranks last.",
+            List.of("PreventLastResortPromotion"),
+            Form.FLAG,
+            (policy, cluster) -> policy.recovery().constraints().lastResort().isPrevented(),
+            (policy, isOn) -> policy.with(policy.recovery()
+                    .constraints()
+                    .with(policy.recovery().constraints().lastResort().preventing(isOn)))),
+
+    ALLOW_FILTERED(
+            "allowFiltered",
+            "Promote a filtered replica when no unfiltered one can be promoted without loss. Set this"
+                    + " only if the filters exclude no data that a primary needs.",
+            List.of("AllowFilteredPromotion"),
+            Form.FLAG,
+            (policy, cluster) -> policy.recovery().constraints().lastResort().allowsFiltered(),
+            (policy, isOn) -> policy.with(policy.recovery()
+                    .constraints()
+                    .with(policy.recovery().constraints().lastResort().allowingFiltered(isOn)))),
+
     REPLACE_UNWRITABLE(
             "replaceUnwritablePrimary",
             "Whether a primary that answers and cannot write is replaced; else it is reported.",

@@ -28,6 +28,7 @@ import io.quorate.readmodel.LiveReadModel;
 import io.quorate.readmodel.NodeFacts;
 import io.quorate.readmodel.ProbeSamples;
 import io.quorate.readmodel.SampleServers;
+import io.quorate.recovery.plan.FailoverRanking;
 import io.quorate.recovery.plan.RecoveryPolicy;
 import io.quorate.recovery.plan.outlook.Outlooks;
 import io.quorate.statemachine.FleetChange;
@@ -310,7 +311,7 @@ final class TestNode implements AutoCloseable {
 
         @Override
         public OperationPolicy policy() {
-            return OperationPolicy.DEFAULTS;
+            return OperationPolicy.DEFAULTS.rankingBy(FailoverRanking.of(OperationPolicy.DEFAULTS));
         }
 
         @Override

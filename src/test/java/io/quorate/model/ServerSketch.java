@@ -84,6 +84,9 @@ final class ServerSketch {
     Optional<ReplicationLag> lag = Optional.empty();
     Duration delay = Duration.ZERO;
     boolean filtered;
+    String binlogFilter = "";
+    List<String> missingPrivileges = List.of();
+    final TreeMap<String, String> tags = new TreeMap<>();
     boolean tls;
     String user = "repl";
     Optional<String> read = Optional.empty();
@@ -156,7 +159,7 @@ final class ServerSketch {
                         ? Optional.of(new Maintenance(number, key, "tester", "drawn", now, Optional.empty()))
                         : Optional.empty(),
                 registeredRule,
-                new TreeMap<>(),
+                tags,
                 "");
     }
 
@@ -173,7 +176,13 @@ final class ServerSketch {
                 uptime,
                 readOnly.orElse(drawnUnder != null),
                 superReadOnly,
-                new BinaryLog(logs, logsUpdates, format, rowImage, logs ? coordinates(binlog) : BinlogCoordinates.NONE),
+                new BinaryLog(
+                        logs,
+                        logsUpdates,
+                        format,
+                        rowImage,
+                        logs ? coordinates(binlog) : BinlogCoordinates.NONE,
+                        binlogFilter),
                 gtidState(all),
                 channels,
                 lag.orElse(replicates ? ReplicationLag.ofSeconds(delay.toSeconds()) : ReplicationLag.UNKNOWN),
@@ -186,7 +195,7 @@ final class ServerSketch {
                 clusterDomain,
                 pseudoGtid,
                 credentials,
-                new Hindrances(full, waitsFor));
+                new Hindrances(full, waitsFor).withMissingPrivileges(missingPrivileges));
     }
 
     String uuid() {

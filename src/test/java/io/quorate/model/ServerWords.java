@@ -2,6 +2,7 @@ package io.quorate.model;
 
 import java.time.Duration;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
@@ -125,6 +126,9 @@ final class ServerWords {
         value("lag", (s, v) -> s.lag = Optional.of(lag(v)));
         value("delay", (s, v) -> s.delay = span(v));
         flag("filtered", s -> s.filtered = true);
+        value("binlog-filter", (s, v) -> s.binlogFilter = v);
+        value("lacks", (s, v) -> s.missingPrivileges = List.of(v));
+        value("tag", (s, v) -> s.tags.put(v, "drawn"));
         flag("tls", s -> s.tls = true);
         value("user", (s, v) -> s.user = v);
         value("read", (s, v) -> s.read = Optional.of(v));

@@ -5,9 +5,9 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.quorate.model.BinlogCoordinates;
 import io.quorate.model.InstanceKey;
+import io.quorate.model.Privileges;
 import io.quorate.model.ReplicationChannel;
 import io.quorate.model.gtid.GtidSet;
-import io.quorate.recovery.plan.outlook.Privileges;
 import io.quorate.sandbox.SandboxServer;
 import io.quorate.sandbox.SandboxTopology;
 import io.quorate.sandbox.ServerDistribution;

@@ -155,11 +155,19 @@ class ChannelReaderTest {
     }
 
     @Test
-    void aFilterIsSeenInAnyOfItsSixColumns() {
+    void aFilterIsSeenInAnyOfItsColumns() {
         assertThat(read(Row.of("Replicate_Do_DB", "", "Replicate_Wild_Ignore_Table", "tmp.%"))
                         .isFiltered())
                 .isTrue();
         assertThat(read(Row.of("Replicate_Do_DB", "", "Replicate_Rewrite_DB", "(a,b)"))
+                        .isFiltered())
+                .isTrue();
+        assertThat(read(Row.of("Replicate_Ignore_Domain_Ids", "2")).isFiltered())
+                .isTrue();
+        assertThat(read(Row.of("Replicate_Ignore_Server_Ids", "7, 1", "Master_Server_Id", "1"))
+                        .isFiltered())
+                .isTrue();
+        assertThat(read(Row.of("Replicate_Ignore_Server_Ids", "7, 11", "Master_Server_Id", "1"))
                         .isFiltered())
                 .isFalse();
     }

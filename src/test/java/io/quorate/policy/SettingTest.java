@@ -42,6 +42,8 @@ class SettingTest {
             Map.entry(Setting.NEVER_PROMOTE, "^backup|:3307$"),
             Map.entry(Setting.REPLACE_REFUSING, "120"),
             Map.entry(Setting.REFUSE_KNOWN_LOSS, "true"),
+            Map.entry(Setting.PREVENT_LAST_RESORT, "true"),
+            Map.entry(Setting.ALLOW_FILTERED, "true"),
             Map.entry(Setting.REPLACE_UNWRITABLE, "true"),
             Map.entry(Setting.RECONNECT_STUCK, "true"),
             Map.entry(Setting.CONFIRMATION_ATTEMPTS, "4"),

@@ -1,9 +1,11 @@
 package io.quorate.api.v2;
 
+import io.quorate.analysis.StallPolicy;
 import io.quorate.operations.plan.Preview;
 import io.quorate.recovery.plan.gate.Check;
 import io.quorate.recovery.plan.gate.Gate;
 import io.quorate.recovery.plan.outlook.IdleEntry;
+import io.quorate.recovery.plan.outlook.MaxLoss;
 import io.quorate.recovery.plan.outlook.Outlook;
 import io.quorate.recovery.plan.outlook.Readiness;
 import io.quorate.recovery.plan.outlook.Warning;
@@ -52,6 +54,14 @@ public record ReadinessDocument(
             @Says("What of the newest transactions would be lost with the primary.")
             String risk,
 
+            @Says("The most that is lost of the commits that clients saw succeed; null when no primary is known.")
+            Optional<MaxLoss> maxLoss,
+
+            @Says("Replicas that may be promoted instead, if the successor lacks the last transactions.")
+            List<String> alternativeSuccessors,
+
+            @Says("Null when no primary is known.") Optional<ReadinessStall> stall,
+
             @Says("What to see to by daylight.") List<ReadinessWarning> warnings) {
 
         public static ReadinessSummary of(Readiness readiness) {
@@ -70,9 +80,33 @@ public record ReadinessDocument(
                             .flatMap(head -> head.succession().successor())
                             .map(Object::toString),
                     readiness.risk(),
+                    readiness.maxLoss(),
+                    readiness.head().stream()
+                            .flatMap(head -> head.succession().inFlight().alternatives().stream())
+                            .map(Object::toString)
+                            .toList(),
+                    readiness.stall().map(ReadinessStall::of),
                     readiness.warnings().stream()
                             .map(warning -> new ReadinessWarning(warning.kind(), warning.sentence()))
                             .toList());
+        }
+    }
+
+    /** How a silent primary is treated. */
+    @Says("How long a primary that is silent, but does not refuse connections, is waited for.")
+    public record ReadinessStall(
+            StallPolicy.Case kind,
+
+            @Says("The old primary cannot acknowledge a commit, so PrimaryStallSeconds does not apply.")
+            boolean isFast,
+
+            @Says("The least silence before a failover.") long waitMilliseconds,
+
+            String reason) {
+
+        static ReadinessStall of(StallPolicy stall) {
+            return new ReadinessStall(
+                    stall.kind(), stall.isFast(), stall.delay().toMillis(), stall.reason());
         }
     }
 

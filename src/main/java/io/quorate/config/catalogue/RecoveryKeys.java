@@ -89,6 +89,14 @@ final class RecoveryKeys {
                             "Give up rather than leave behind a transaction that only a server holds from which it cannot be"
                                     + " had, or that the dead primary is known to have executed and nobody received; otherwise the"
                                     + " best candidate is promoted, and what is missing is reported."),
+            flag("PreventLastResortPromotion", false)
+                    .from(Origin.QUORATE)
+                    .says("Do not promote a replica with errant GTIDs, a minority version or a minority binlog format"
+                            + " unless an operator names it. Otherwise such a replica ranks last."),
+            flag("AllowFilteredPromotion", false)
+                    .from(Origin.QUORATE)
+                    .says("Promote a filtered replica when no unfiltered one can be promoted without loss. Set this"
+                            + " only if the filters exclude no data that a primary needs."),
             flag("DetachLostReplicasAfterMasterFailover", true)
                     .says("Stop replicas that could not follow the new primary from ever following the old one."),
             flag("MasterFailoverDetachReplicaMasterHost", false)

@@ -3,6 +3,7 @@ package io.quorate.config.mapping;
 import io.quorate.config.Configuration;
 import io.quorate.model.ClusterFilter;
 import io.quorate.operations.plan.ReplicationCompatibility;
+import io.quorate.recovery.plan.LastResort;
 import io.quorate.recovery.plan.RecoveryPolicy;
 import java.time.Duration;
 import java.util.Map;
@@ -41,6 +42,7 @@ public final class ToRecovery {
                 relayLogs(c),
                 c.patterns("PromotionIgnoreHostnameFilters"),
                 c.flag("FailMasterPromotionOnKnownLoss"),
+                new LastResort(c.flag("PreventLastResortPromotion"), c.flag("AllowFilteredPromotion")),
                 Map.of());
     }
 

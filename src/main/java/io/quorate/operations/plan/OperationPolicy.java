@@ -20,6 +20,7 @@ import java.util.function.Predicate;
  * @param mayNotLead servers that are never chosen as a source of their siblings ({@code
  *     PromotionIgnoreHostnameFilters})
  * @param pseudoGtid how logs are matched where there are no global transaction ids
+ * @param ranking how a replica is chosen as the source of its siblings
  */
 public record OperationPolicy(
         ReplicationCompatibility compatibility,
@@ -30,7 +31,8 @@ public record OperationPolicy(
         SemiSyncRule semiSync,
         boolean closesWithSuper,
         Predicate<InstanceKey> mayNotLead,
-        PseudoGtid pseudoGtid) {
+        PseudoGtid pseudoGtid,
+        ReplicaRanking ranking) {
 
     public static final OperationPolicy DEFAULTS = new OperationPolicy(
             ReplicationCompatibility.DEFAULT,
@@ -49,15 +51,71 @@ public record OperationPolicy(
         }
     }
 
+    /** Without a ranking. */
+    public OperationPolicy(
+            ReplicationCompatibility compatibility,
+            Thresholds thresholds,
+            int atOnce,
+            Duration patience,
+            Duration alignment,
+            SemiSyncRule semiSync,
+            boolean closesWithSuper,
+            Predicate<InstanceKey> mayNotLead,
+            PseudoGtid pseudoGtid) {
+        this(
+                compatibility,
+                thresholds,
+                atOnce,
+                patience,
+                alignment,
+                semiSync,
+                closesWithSuper,
+                mayNotLead,
+                pseudoGtid,
+                ReplicaRanking.NONE);
+    }
+
+    public OperationPolicy rankingBy(ReplicaRanking newRanking) {
+        return new OperationPolicy(
+                compatibility,
+                thresholds,
+                atOnce,
+                patience,
+                alignment,
+                semiSync,
+                closesWithSuper,
+                mayNotLead,
+                pseudoGtid,
+                newRanking);
+    }
+
     /** The same with another rule of who acknowledges commits. */
     public OperationPolicy with(SemiSyncRule rule) {
         return new OperationPolicy(
-                compatibility, thresholds, atOnce, patience, alignment, rule, closesWithSuper, mayNotLead, pseudoGtid);
+                compatibility,
+                thresholds,
+                atOnce,
+                patience,
+                alignment,
+                rule,
+                closesWithSuper,
+                mayNotLead,
+                pseudoGtid,
+                ranking);
     }
 
     /** The same with markers to match logs by. */
     public OperationPolicy matchingBy(PseudoGtid rule) {
         return new OperationPolicy(
-                compatibility, thresholds, atOnce, patience, alignment, semiSync, closesWithSuper, mayNotLead, rule);
+                compatibility,
+                thresholds,
+                atOnce,
+                patience,
+                alignment,
+                semiSync,
+                closesWithSuper,
+                mayNotLead,
+                rule,
+                ranking);
     }
 }

@@ -64,8 +64,10 @@ public record ReplicationCompatibility(boolean verifiesFilters, Duration reasona
             reasons.add(replica.key() + " (" + replica.version().line() + ") is older than " + source.key() + " ("
                     + source.version().line() + ")");
         }
+        // A MIXED replica logs row events as rows; only STATEMENT stops at them (error 1666).
         if (replica.binaryLog().canFeedReplicas()
-                && replica.binaryLog().formatRank() < source.binaryLog().formatRank()) {
+                && replica.binaryLog().formatRank() == 0
+                && source.binaryLog().formatRank() > 0) {
             reasons.add(replica.key() + " logs as " + replica.binaryLog().format() + " and cannot take "
                     + source.binaryLog().format() + " events from " + source.key());
         }

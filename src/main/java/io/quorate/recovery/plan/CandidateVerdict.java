@@ -2,17 +2,32 @@ package io.quorate.recovery.plan;
 
 import io.quorate.model.InstanceKey;
 import java.util.List;
+import java.util.Set;
 
 /**
  * Why a replica is promoted, or is not.
  *
- * @param isBarred whether it may not be promoted, rather than merely comes after another
+ * @param drawbacks the kinds of the objections against it
  * @param reasons for the chosen one what speaks for it; for others what speaks against them, or whom they stand behind
  */
-public record CandidateVerdict(InstanceKey key, boolean isChosen, boolean isBarred, List<String> reasons) {
+public record CandidateVerdict(InstanceKey key, boolean isChosen, Set<Drawback> drawbacks, List<String> reasons) {
 
     public CandidateVerdict {
+        drawbacks = Set.copyOf(drawbacks);
         reasons = List.copyOf(reasons);
+    }
+
+    /** Whether it may not be promoted, rather than merely comes after another. */
+    public boolean isBarred() {
+        return !isChosen && drawbacks.stream().anyMatch(Drawback::barsAutomaticChoice);
+    }
+
+    /** Whether a grant is all that it needs to be promoted. */
+    public boolean lacksOnlyPrivileges() {
+        return isBarred()
+                && drawbacks.stream()
+                        .filter(Drawback::barsAutomaticChoice)
+                        .allMatch(Drawback.MISSING_PRIVILEGE::equals);
     }
 
     /** {@code db2:3306 is chosen: …} or {@code db3:3306 is not promoted: …}. */

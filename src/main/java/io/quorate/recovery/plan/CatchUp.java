@@ -1,5 +1,7 @@
 package io.quorate.recovery.plan;
 
+import io.quorate.model.PromotionRule;
+import io.quorate.model.gtid.MariaDbGtidSet;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
@@ -38,7 +40,7 @@ record CatchUp(List<Contender> donors, Optional<Reach> reached, long unobtainabl
         Optional<Contender> next = nextDonor(candidate, reached, contenders, policy);
         while (next.isPresent() && !donors.contains(next.get())) {
             donors.add(next.get());
-            reached = reached.with(next.get().received().orElseThrow());
+            reached = reached.with(next.get().offered().orElseThrow());
             next = nextDonor(candidate, reached, contenders, policy);
         }
         Reach all = reached;
@@ -53,11 +55,16 @@ record CatchUp(List<Contender> donors, Optional<Reach> reached, long unobtainabl
                 .filter(donor -> !contenders.isIncomparable(donor))
                 .filter(donor -> gain(donor, reached) > 0 && canFeed(donor, candidate, policy))
                 .max(Comparator.<Contender>comparingLong(donor -> gain(donor, reached))
+                        .thenComparing(donor -> donor.incompleteness().isEmpty())
+                        .thenComparing(
+                                donor -> donor.isApplied() || donor.blockedBy().isEmpty())
+                        .thenComparing(donor -> !donor.hasErrant())
+                        .thenComparing(Contender::backlog, Comparator.reverseOrder())
                         .thenComparing(Contender::key, Comparator.reverseOrder()));
     }
 
     private static long gain(Contender donor, Reach reached) {
-        return donor.progress().map(p -> gap(reached, p)).orElse(0L);
+        return donor.offered().map(p -> gap(reached, p)).orElse(0L);
     }
 
     /** How much is missing there; at least something where the two cannot be compared. */
@@ -65,16 +72,42 @@ record CatchUp(List<Contender> donors, Optional<Reach> reached, long unobtainabl
         return reached.covers(wanted) ? 0 : Math.max(1, wanted.beyond(reached));
     }
 
-    /** Errant transactions would come along, a delayed donor holds its own back. */
-    private static boolean canFeed(Contender donor, Contender candidate, RecoveryPolicy policy) {
-        boolean isAble = donor.isApplied() || !donor.channel().sqlError().isPresent();
-        return !donor.hasErrant()
-                && !donor.isDelayed()
-                && isAble
+    /** Whether the candidate can copy complete transactions from the donor's binary log. */
+    static boolean canFeed(Contender donor, Contender candidate, RecoveryPolicy policy) {
+        // A filtered donor would pass on GTIDs without their rows.
+        boolean isComplete = donor.incompleteness().isEmpty()
+                || (policy.constraints().lastResort().allowsFiltered()
+                        && candidate.incompleteness().isPresent());
+        return isComplete
+                && (!donor.hasErrant() || mayPassOnErrant(donor, policy))
                 && (donor.instance().binaryLog().canFeedReplicas()
                         || donor.instance().isBinlogServer())
                 && policy.compatibility().canReplicateFrom(candidate.instance(), donor.instance())
                 && Means.toCatchUp(candidate, donor, policy).isPresent();
+    }
+
+    /**
+     * Errant transactions are copied with the rest, as they would be if the donor were promoted. A replica that is never to be
+     * promoted may differ on purpose, so it donates only if it acknowledges semi-sync commits.
+     */
+    private static boolean mayPassOnErrant(Contender donor, RecoveryPolicy policy) {
+        boolean isExcluded = donor.rule() == PromotionRule.MUST_NOT
+                || policy.constraints().ignoredHosts().stream()
+                        .anyMatch(host -> host.mayBeFoundIn(donor.key().toString()));
+        return !policy.constraints().lastResort().isPrevented()
+                && donor.instance().channels().size() == 1
+                && (!isExcluded || donor.instance().semiSync().replicaEnabled())
+                && !hasAmbiguousPosition(donor);
+    }
+
+    /** MASTER_GTID_WAIT compares sequence numbers only, so a higher errant one would end the wait too early. */
+    private static boolean hasAmbiguousPosition(Contender donor) {
+        return donor.errant().orElse(null) instanceof MariaDbGtidSet errant
+                && donor.offeredGtids().orElse(null) instanceof MariaDbGtidSet offered
+                && errant.heads().stream()
+                        .anyMatch(local -> offered.last(local.domain())
+                                .filter(last -> last.sequence() <= local.sequence())
+                                .isPresent());
     }
 
     /** Whether all that another one received is among what the candidate will have. */

@@ -22,7 +22,9 @@ final class CatchUpSteps {
 
     CatchUpSteps(RecoveryPolicy policy) {
         this.policy = policy;
-        this.patience = policy.constraints().relayLogs().patience();
+        // A policy that waits for no relay log still has to allow time for a catch-up.
+        Duration forRelayLogs = policy.constraints().relayLogs().patience();
+        this.patience = forRelayLogs.isZero() ? policy.lost().followPatience() : forRelayLogs;
     }
 
     Plan plan(Contender successor, CatchUp catchUp) {
@@ -49,10 +51,12 @@ final class CatchUpSteps {
         steps.add(new Step.StopReplication(key, channel, Step.Threads.BOTH));
         steps.addAll(Means.GTID.placing(successor, donor.instance(), policy));
         steps.add(new Step.StartReplication(key, channel, Step.Threads.BOTH));
-        steps.add(new Step.AwaitExecuted(key, donor.receivedGtids().orElseThrow(), patience));
+        steps.add(new Step.AwaitExecuted(key, donor.offeredGtids().orElseThrow(), patience));
         List<Strand> strands = new ArrayList<>();
         strands.add(new Strand(key, IfItFails.ABORT, steps));
-        if (!donor.isApplied() && !donor.channel().sqlThread().isRunning()) {
+        if (!donor.isApplied()
+                && !donor.withholdsRelayLogs()
+                && !donor.channel().sqlThread().isRunning()) {
             strands.add(Strand.of(
                     donor.key(),
                     IfItFails.NOTE,
@@ -94,7 +98,7 @@ final class CatchUpSteps {
             steps.add(new Step.StartReplication(replica.key(), channel, Step.Threads.SQL));
         }
         steps.add(new Step.AwaitRelayLogsApplied(replica.key(), channel, patience));
-        replica.receivedGtids().ifPresent(all -> steps.add(new Step.AwaitExecuted(replica.key(), all, CHECK_LIMIT)));
+        replica.progressGtids().ifPresent(all -> steps.add(new Step.AwaitExecuted(replica.key(), all, CHECK_LIMIT)));
         return steps;
     }
 }

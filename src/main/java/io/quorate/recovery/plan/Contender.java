@@ -1,6 +1,7 @@
 package io.quorate.recovery.plan;
 
 import io.quorate.model.BinlogCoordinates;
+import io.quorate.model.Blockage;
 import io.quorate.model.Instance;
 import io.quorate.model.InstanceKey;
 import io.quorate.model.Member;
@@ -8,8 +9,11 @@ import io.quorate.model.PromotionRule;
 import io.quorate.model.ReplicationChannel;
 import io.quorate.model.ReplicationChannel.Positioning;
 import io.quorate.model.gtid.GtidSet;
+import io.quorate.model.gtid.MariaDbGtid;
+import io.quorate.model.gtid.MariaDbGtidSet;
 import io.quorate.model.gtid.OracleGtidSet;
 import java.util.Optional;
+import java.util.stream.Collectors;
 
 /**
  * A replica of the failed primary that answers, and what it has received.
@@ -20,6 +24,8 @@ import java.util.Optional;
  * @param executed what it has executed; empty without GTIDs
  * @param errant what it executed and the primary never had
  * @param log whose binary log it reads, to be compared by its place there; empty where replicas go by GTID
+ * @param blockedBy what would delay its promotion
+ * @param incompleteness why it may lack rows that its GTID set names
  */
 record Contender(
         Member member,
@@ -28,7 +34,9 @@ record Contender(
         boolean wasStopped,
         Optional<GtidSet> executed,
         Optional<GtidSet> errant,
-        Optional<InstanceKey> log) {
+        Optional<InstanceKey> log,
+        Optional<Blockage> blockedBy,
+        Optional<String> incompleteness) {
 
     InstanceKey key() {
         return member.key();
@@ -41,13 +49,29 @@ record Contender(
     /** The same, compared by its place in the log that it reads. */
     Contender byLog(InstanceKey of) {
         return new Contender(
-                member, instance, channel, wasStopped, Optional.empty(), Optional.empty(), Optional.of(of));
+                member,
+                instance,
+                channel,
+                wasStopped,
+                Optional.empty(),
+                Optional.empty(),
+                Optional.of(of),
+                blockedBy,
+                incompleteness);
     }
 
     /** The same, with nothing to be compared by. */
     Contender withoutGtids() {
         return new Contender(
-                member, instance, channel, wasStopped, Optional.empty(), Optional.empty(), Optional.empty());
+                member,
+                instance,
+                channel,
+                wasStopped,
+                Optional.empty(),
+                Optional.empty(),
+                Optional.empty(),
+                blockedBy,
+                incompleteness);
     }
 
     /** Executed or waiting in relay logs that can still be applied; empty when it does not tell. */
@@ -74,15 +98,44 @@ record Contender(
         return areGone ? Optional.empty() : channel.retrievedGtids();
     }
 
-    /**
-     * What it has received of the primary's transactions. MariaDB's positions cannot be freed of errant ones, so there
-     * it is all that was received.
-     */
+    /** What it has received of the primary's transactions. */
     Optional<Reach> progress() {
-        return receivedGtids()
-                .map(all -> hasErrant() && all instanceof OracleGtidSet ? all.subtract(errant.get()) : all)
+        return progressGtids().<Reach>map(Reach.Transactions::new).or(this::place);
+    }
+
+    /** As {@link #progress()}, by GTID; empty without. */
+    Optional<GtidSet> progressGtids() {
+        return receivedGtids().map(this::withoutErrant);
+    }
+
+    /** Whether its relay logs stay unapplied during a failover. */
+    boolean withholdsRelayLogs() {
+        return isDelayed() || channel.sqlError().isPresent();
+    }
+
+    /** The primary's transactions that will be in its binary log; empty without GTIDs. */
+    Optional<GtidSet> offeredGtids() {
+        return (withholdsRelayLogs() ? executed : receivedGtids()).map(this::withoutErrant);
+    }
+
+    /** As {@link #offeredGtids()}, in either measure. */
+    Optional<Reach> offered() {
+        return offeredGtids()
                 .<Reach>map(Reach.Transactions::new)
-                .or(this::place);
+                .or(() -> place().filter(at -> isApplied() || !withholdsRelayLogs()));
+    }
+
+    /** A MariaDB position that names only errant transactions is kept: it hides how far the replica got. */
+    private GtidSet withoutErrant(GtidSet all) {
+        if (!hasErrant()) {
+            return all;
+        }
+        if (all instanceof MariaDbGtidSet state && errant.get() instanceof MariaDbGtidSet local) {
+            GtidSet rest = state.withoutServers(
+                    local.heads().stream().map(MariaDbGtid::server).collect(Collectors.toSet()));
+            return rest.isEmpty() ? all : rest;
+        }
+        return all.subtract(errant.get());
     }
 
     boolean hasErrant() {
@@ -91,7 +144,11 @@ record Contender(
 
     /** Whether what it shows as its progress is the primary's, free of what somebody wrote here. */
     boolean isProgressClean() {
-        return !hasErrant() || executed.map(OracleGtidSet.class::isInstance).orElse(false);
+        return !hasErrant()
+                || receivedGtids()
+                        .filter(all -> all instanceof OracleGtidSet
+                                || !withoutErrant(all).equals(all))
+                        .isPresent();
     }
 
     /** How the replica finds its place below another server; empty when it has no GTIDs to do so. */

@@ -84,7 +84,12 @@ final class Contenders {
                     failure.isPartner(member.key())
                             ? instance.gtid().errant()
                             : ErrantSinceProbe.of(instance, executed, primary),
-                    Optional.empty());
+                    Optional.empty(),
+                    reading.blockage(),
+                    IncompleteData.of(member, failure.failedMember(), failure.topology())
+                            .or(() -> reading.channel(link).isFiltered()
+                                    ? Optional.of("it has had replication filters since the last probe")
+                                    : Optional.empty()));
         });
     }
 
@@ -157,11 +162,5 @@ final class Contenders {
     /** An amount for people. */
     String words(long amount) {
         return total.map(t -> t.words(amount)).orElseGet(() -> Amount.of(amount, "transaction"));
-    }
-
-    /** Most advanced first; where nothing else tells, by what was read of the source's binary log. */
-    Comparator<Contender> mostAdvancedFirst() {
-        return Comparator.comparingLong(this::missing)
-                .thenComparing(c -> c.channel().readCoordinates(), Comparator.reverseOrder());
     }
 }

@@ -13,17 +13,18 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.Predicate;
 
 /**
  * Plans the replacement of a dead primary. Two phases, since what replicas have received is only certain once they are
  * cut off: {@link #prepare} checks all constraints on what is known and says how to freeze and measure; {@link #decide}
  * makes the plan from the measurement, and again when a candidate turned out to be unfit.
  *
- * <p>The rule above all others: no transaction that a reachable replica received is lost. The most advanced replica
- * that may be promoted comes first ({@link FirstChoice}); a preferred or better placed one takes its place ({@link
- * BetterPlaced}) and catches up before it is promoted ({@link CatchUp}). Where a replica holds transactions that cannot
- * be had from it (no binary log, delayed on purpose, errant, of a later version), the plan leaves them on that replica
- * and says so, or is refused if the policy says that.
+ * <p>The rule above all others: no transaction that a reachable replica received is lost. Among the replicas
+ * that lose least, those with the mildest {@link Drawback} are ordered by {@link FirstChoice} and {@link BetterPlaced}; the
+ * winner catches up before it is promoted ({@link CatchUp}). Transactions that cannot be copied from a replica (filtered,
+ * delayed, no binary log) stay there and are reported. The plan is refused instead if they may be acknowledged semi-sync
+ * commits, or if the policy says so.
  *
  * <p>Replicas are compared by one measure ({@link Reach}): by GTIDs, or without them by how far each has got in the dead
  * primary's log. How they find their places below the promoted one follows from it ({@link Means}).
@@ -61,8 +62,7 @@ public final class DeadPrimaryPlanner {
         Contenders contenders = Contenders.of(failure, latest(failure));
         Judgement judgement = judge(failure, contenders, Measurement.of(Map.of()), false);
         return contenders.all().stream()
-                .filter(c -> judgement.mayBePromoted(c)
-                        || judgement.reasonsAgainst(c.key()).isEmpty())
+                .filter(c -> judgement.mayBePromoted(c) || !judgement.isBarred(c))
                 .map(Contender::key)
                 .toList();
     }
@@ -101,6 +101,17 @@ public final class DeadPrimaryPlanner {
             String decider = policy.constraints().decider("FailMasterPromotionOnKnownLoss");
             return new Refusal(
                     notes.stream().map(note -> note + " (" + decider + ")").toList(), selection.verdicts(winner));
+        }
+
+        if (failure.designated().isEmpty() && selection.canAcknowledge(selection.holders(winner))) {
+            String remedy = "; they may be acknowledged semi-sync commits. Bring " + failure.failed()
+                    + " back, or give them up by naming the successor: quorate-client recover -i " + failure.failed()
+                    + " -d " + winner.contender().key();
+            return new Refusal(
+                    selection.lossNotes(winner).stream()
+                            .map(note -> note + remedy)
+                            .toList(),
+                    selection.verdicts(winner));
         }
         return plan(failure, contenders, measurement, selection.verdicts(winner), winner, notes, loss);
     }
@@ -169,10 +180,22 @@ public final class DeadPrimaryPlanner {
         if (!policy.lost().areDetached()) {
             return Plan.NOTHING;
         }
-        List<Member> answering = Orphans.reachable(failure.topology(), failure.failed()).stream()
-                .filter(m -> lost.contains(m.key()))
+        // Detaching discards relay logs, which may be the only copy of a transaction.
+        List<Member> answering = Contenders.of(failure, latest(failure)).all().stream()
+                .filter(replica -> lost.contains(replica.key()))
+                .filter(replica -> replica.isApplied()
+                        || (replica.canApply() && replica.blockedBy().isEmpty()))
+                .map(Contender::member)
                 .toList();
         return new PromotionSteps(policy, failure).detaching(answering);
+    }
+
+    /** The selection among the orphaned replicas that pass the test, by their latest probes. */
+    Selection selection(PrimaryFailure failure, Predicate<InstanceKey> among) {
+        Map<InstanceKey, Reading> readings = latest(failure);
+        readings.keySet().removeIf(among.negate());
+        Contenders contenders = Contenders.of(failure, readings);
+        return new Selection(failure, contenders, judge(failure, contenders, Measurement.of(readings), true), policy);
     }
 
     private Judgement judge(
@@ -180,11 +203,7 @@ public final class DeadPrimaryPlanner {
         if (contenders.isEmpty()) {
             return Judgement.NONE;
         }
-        Promotability rules = new Promotability(
-                failure.failedMember(),
-                policy.constraints(),
-                Majority.of(contenders.instances()),
-                !failure.isWantedByRule());
+        Promotability rules = new Promotability(failure, contenders, policy);
         Map<InstanceKey, List<Objection>> objections = new HashMap<>();
         for (Contender contender : contenders.all()) {
             List<Objection> against =
@@ -202,8 +221,7 @@ public final class DeadPrimaryPlanner {
                 against.add(Objection.firm(tried));
             }
             if (measurement.connecting().contains(contender.key())) {
-                against.add(Objection.firm(
-                        "it waits for an answer of " + failure.failed() + ", and cannot be stopped yet"));
+                against.add(Objection.firm("its I/O thread cannot be stopped yet"));
             }
             objections.put(contender.key(), against);
         }

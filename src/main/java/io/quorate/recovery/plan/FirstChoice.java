@@ -1,24 +1,44 @@
 package io.quorate.recovery.plan;
 
+import io.quorate.model.Member;
 import io.quorate.model.Place;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Optional;
 
 /**
- * The order in which replicas come into question as the one that others are gathered below: whoever received most goes
- * first, whatever its promotion rule. Among equals: a short queue of unapplied transactions, a lower version, a smaller
- * log format, the failed primary's data center, no errant transactions, the better promotion rule, and at last the name,
- * so that the order is total.
+ * The order of replicas before objections and operator preferences apply. Replicas that kept up with the primary are equally
+ * advanced: which of them received the last transactions in flight is chance, and readiness could not predict it. The others
+ * follow by how much they received.
  */
 final class FirstChoice {
 
-    /** Fewer unapplied transactions than this are applied in a moment and decide nothing. */
-    private static final long LONG_QUEUE = 1_000;
+    /** Fewer transactions than this are applied or copied in a moment and decide nothing. */
+    static final long LONG_QUEUE = 1_000;
 
     private FirstChoice() {}
 
-    static Comparator<Contender> order(Contenders contenders, Place failedPlace) {
-        return contenders.mostAdvancedFirst().thenComparing(standing(failedPlace));
+    static List<Contender> sort(Contenders contenders, PrimaryFailure failure) {
+        Member primary = failure.failedMember();
+        Optional<Reach> lastProbed = LastWrites.of(primary.observation()).flatMap(last -> last.reach(primary, false));
+        Comparator<Contender> order = Comparator.comparingLong(c -> distance(c, contenders, lastProbed));
+        if (contenders.areByLog()) {
+            order = order.thenComparing(c -> c.channel().readCoordinates(), Comparator.reverseOrder())
+                    .thenComparing(c -> c.channel().executedCoordinates(), Comparator.reverseOrder());
+        }
+        return contenders.all().stream()
+                .sorted(order.thenComparing(Contender::wasStopped).thenComparing(standing(primary.place())))
+                .toList();
+    }
+
+    private static long distance(Contender replica, Contenders contenders, Optional<Reach> lastProbed) {
+        long missing = contenders.missing(replica);
+        boolean keptUp = !replica.wasStopped()
+                && missing < LONG_QUEUE
+                && replica.progress()
+                        .flatMap(has -> lastProbed.map(has::covers))
+                        .orElse(false);
+        return keptUp ? 0 : missing;
     }
 
     /** Without who received most, which changes from one look to the next while the primary lives. */
@@ -32,9 +52,5 @@ final class FirstChoice {
                 .thenComparing(Contender::hasErrant)
                 .thenComparing(Contender::rule)
                 .thenComparing(Contender::key);
-    }
-
-    static List<Contender> sort(List<Contender> candidates, Contenders contenders, Place failedPlace) {
-        return candidates.stream().sorted(order(contenders, failedPlace)).toList();
     }
 }

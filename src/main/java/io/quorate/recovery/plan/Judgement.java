@@ -4,7 +4,9 @@ import io.quorate.model.InstanceKey;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.TreeMap;
+import java.util.stream.Collectors;
 
 /**
  * What there is against each contender.
@@ -20,7 +22,22 @@ record Judgement(Map<InstanceKey, List<Objection>> objections, Optional<Instance
         if (designated.isPresent()) {
             return designated.get().equals(contender.key()) && against.stream().allMatch(Objection::isOverridable);
         }
-        return against.isEmpty();
+        return against.stream().noneMatch(Objection::bars);
+    }
+
+    Set<Drawback> drawbacks(InstanceKey key) {
+        return objections.getOrDefault(key, List.of()).stream()
+                .map(Objection::drawback)
+                .collect(Collectors.toSet());
+    }
+
+    boolean isBarred(Contender contender) {
+        return drawbacks(contender.key()).stream().anyMatch(Drawback::barsAutomaticChoice);
+    }
+
+    /** Lower is better; a drawback outweighs all milder ones together. */
+    int penalty(Contender contender) {
+        return drawbacks(contender.key()).stream().mapToInt(Drawback::weight).sum();
     }
 
     List<String> reasonsAgainst(InstanceKey key) {
@@ -46,7 +63,8 @@ record Judgement(Map<InstanceKey, List<Objection>> objections, Optional<Instance
         return new TreeMap<>(objections)
                 .entrySet().stream()
                         .filter(e -> !e.getValue().isEmpty())
-                        .map(e -> new CandidateVerdict(e.getKey(), false, true, reasonsAgainst(e.getKey())))
+                        .map(e -> new CandidateVerdict(
+                                e.getKey(), false, drawbacks(e.getKey()), reasonsAgainst(e.getKey())))
                         .toList();
     }
 }

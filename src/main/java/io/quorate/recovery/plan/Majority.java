@@ -16,8 +16,23 @@ import java.util.TreeMap;
  */
 record Majority(ServerVersion version, int formatRank) {
 
-    /** @param replicas not empty */
-    static Majority of(List<Instance> replicas) {
+    /**
+     * All replicas count, since all should follow the new primary. If no candidate suits them, only candidates count.
+     *
+     * @param replicas not empty
+     * @param candidates those that may be promoted
+     */
+    static Majority of(List<Instance> replicas, List<Instance> candidates) {
+        Majority ofAll = of(replicas);
+        return candidates.isEmpty() || candidates.stream().anyMatch(ofAll::admits) ? ofAll : of(candidates);
+    }
+
+    private boolean admits(Instance candidate) {
+        return !version.isOlderLineThan(candidate.version())
+                && candidate.binaryLog().formatRank() <= formatRank;
+    }
+
+    private static Majority of(List<Instance> replicas) {
         Comparator<ServerVersion> byLine =
                 Comparator.comparingInt(ServerVersion::major).thenComparingInt(ServerVersion::minor);
         Map<ServerVersion, Integer> versions = new TreeMap<>(byLine);

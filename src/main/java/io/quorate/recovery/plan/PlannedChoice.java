@@ -33,8 +33,7 @@ public final class PlannedChoice {
         this.contenders = Contenders.of(exchange, seen);
         this.place = exchange.failedMember().place();
         if (!contenders.isEmpty()) {
-            Promotability rules = new Promotability(
-                    exchange.failedMember(), policy.constraints(), Majority.of(contenders.instances()), true);
+            Promotability rules = new Promotability(exchange, contenders, policy);
             contenders.all().forEach(c -> objections.put(c.key(), rules.standing(c)));
         }
     }

@@ -3,6 +3,7 @@ package io.quorate.recovery.plan;
 import io.quorate.model.Instance;
 import io.quorate.model.Member;
 import io.quorate.model.Place;
+import io.quorate.model.Privileges;
 import io.quorate.model.PromotionRule;
 import io.quorate.recovery.plan.RecoveryPolicy.Constraints;
 import io.quorate.recovery.plan.RecoveryPolicy.RelayLogs;
@@ -15,14 +16,21 @@ final class Promotability {
     private final Member failed;
     private final Constraints constraints;
     private final Majority majority;
+    private final boolean makesWritable;
     private final boolean mayLagBeOverridden;
 
-    /** @param mayLagBeOverridden whether an operator who names a replica gets it though it lags */
-    Promotability(Member failed, Constraints constraints, Majority majority, boolean mayLagBeOverridden) {
-        this.failed = failed;
-        this.constraints = constraints;
-        this.majority = majority;
-        this.mayLagBeOverridden = mayLagBeOverridden;
+    /** @param contenders not empty */
+    Promotability(PrimaryFailure failure, Contenders contenders, RecoveryPolicy policy) {
+        this.failed = failure.failedMember();
+        this.constraints = policy.constraints();
+        this.makesWritable = policy.promotion().isApplied();
+        this.mayLagBeOverridden = !failure.isWantedByRule();
+        this.majority = Majority.of(
+                contenders.instances(),
+                contenders.all().stream()
+                        .filter(contender -> ownObjections(contender).stream().noneMatch(Objection::bars))
+                        .map(Contender::instance)
+                        .toList());
     }
 
     /** All there is against this replica, once it was measured; empty when it may be promoted. */
@@ -34,12 +42,45 @@ final class Promotability {
 
     /** What is against it whatever its relay logs hold; can be told before anything is touched. */
     List<Objection> standing(Contender contender) {
+        List<Objection> found = ownObjections(contender);
+        addMinorityObjections(contender.instance(), found);
+        return found;
+    }
+
+    /** Those that do not depend on the other replicas. */
+    private List<Objection> ownObjections(Contender contender) {
         List<Objection> found = new ArrayList<>();
         addRuleObjections(contender, found);
         addLogObjections(contender.instance(), found);
         addPlaceObjections(contender.member(), found);
         addProgressObjections(contender, found);
+        addPrivilegeObjection(contender.instance(), found);
+        contender.incompleteness().map(this::incomplete).ifPresent(found::add);
+        contender.blockedBy().ifPresent(by -> found.add(new Objection(by.describe(), Drawback.BLOCKED)));
         return found;
+    }
+
+    private Objection blemish(String reason) {
+        return constraints.lastResort().isPrevented()
+                ? Objection.overridable(reason + " (" + constraints.decider("PreventLastResortPromotion") + ")")
+                : new Objection(reason, Drawback.BLEMISH);
+    }
+
+    private Objection incomplete(String cause) {
+        String reason = "its data may be incomplete: " + cause;
+        return constraints.lastResort().allowsFiltered()
+                ? new Objection(reason, Drawback.FILTERED)
+                : Objection.firm(reason + " (" + constraints.decider("AllowFilteredPromotion") + " is off)");
+    }
+
+    private void addPrivilegeObjection(Instance instance, List<Objection> found) {
+        List<String> missing = instance.hindrances().missingPrivileges().stream()
+                .filter(privilege -> Privileges.isIndispensable(privilege, makesWritable))
+                .toList();
+        if (!missing.isEmpty()) {
+            found.add(new Objection(
+                    "the topology account lacks " + String.join(", ", missing) + " on it", Drawback.MISSING_PRIVILEGE));
+        }
     }
 
     private void addRuleObjections(Contender contender, List<Objection> found) {
@@ -62,13 +103,15 @@ final class Promotability {
         } else if (!instance.binaryLog().logsReplicaUpdates()) {
             found.add(Objection.firm("it does not log what it replicates (log_replica_updates is off)"));
         }
+    }
+
+    private void addMinorityObjections(Instance instance, List<Objection> found) {
         if (majority.version().isOlderLineThan(instance.version())) {
-            found.add(Objection.overridable("its version " + instance.version().line() + " is above the "
+            found.add(blemish("its version " + instance.version().line() + " is above the "
                     + majority.version().line() + " of most replicas"));
         }
         if (instance.binaryLog().formatRank() > majority.formatRank()) {
-            found.add(Objection.overridable("it logs as " + instance.binaryLog().format()
-                    + ", which most replicas, logging in a smaller format, cannot take"));
+            found.add(blemish("it logs as " + instance.binaryLog().format() + ", unlike most replicas"));
         }
     }
 
@@ -95,7 +138,7 @@ final class Promotability {
                     + contender.channel().configuredDelay().toSeconds() + " s"));
         }
         if (contender.hasErrant()) {
-            found.add(Objection.overridable("it has errant transactions: "
+            found.add(blemish("it has errant transactions: "
                     + contender.errant().orElseThrow().toLine()));
         }
         addLagObjection(contender, found);
@@ -119,7 +162,7 @@ final class Promotability {
                 found.add(new Objection(
                         "its lag (" + contender.member().lag() + ") is not below " + limit.toMinutes() + " min ("
                                 + constraints.decider("FailMasterPromotionOnLagMinutes") + ")",
-                        mayLagBeOverridden));
+                        mayLagBeOverridden ? Drawback.NEEDS_OPERATOR : Drawback.FORBIDDEN));
             }
         });
     }

@@ -109,6 +109,7 @@ public record RecoveryPolicy(
      * @param ignoredHosts {@code PromotionIgnoreHostnameFilters}, searched for in {@code host:port}
      * @param refusesKnownLoss whether to promote nobody rather than leave behind a transaction that only a server holds
      *     from which it cannot be had (one without a binary log, a delayed one, one of a later version)
+     * @param lastResort which flawed replicas may be promoted when no better one can be
      * @param overruled keys in whose place a setting of the cluster's own policy holds, with the name of that setting
      */
     public record Constraints(
@@ -118,10 +119,11 @@ public record RecoveryPolicy(
             RelayLogs relayLogs,
             List<UserPattern> ignoredHosts,
             boolean refusesKnownLoss,
+            LastResort lastResort,
             Map<String, String> overruled) {
 
-        public static final Constraints NONE =
-                new Constraints(false, false, Optional.empty(), RelayLogs.WAIT, List.of(), false, Map.of());
+        public static final Constraints NONE = new Constraints(
+                false, false, Optional.empty(), RelayLogs.WAIT, List.of(), false, LastResort.DEFAULT, Map.of());
 
         public Constraints {
             ignoredHosts = List.copyOf(ignoredHosts);
@@ -130,31 +132,58 @@ public record RecoveryPolicy(
 
         public Constraints withSameDataCenter(boolean isWanted) {
             return new Constraints(
-                    isWanted, sameRegion, lagLimit, relayLogs, ignoredHosts, refusesKnownLoss, overruled);
+                    isWanted, sameRegion, lagLimit, relayLogs, ignoredHosts, refusesKnownLoss, lastResort, overruled);
         }
 
         public Constraints withSameRegion(boolean isWanted) {
             return new Constraints(
-                    sameDataCenter, isWanted, lagLimit, relayLogs, ignoredHosts, refusesKnownLoss, overruled);
+                    sameDataCenter,
+                    isWanted,
+                    lagLimit,
+                    relayLogs,
+                    ignoredHosts,
+                    refusesKnownLoss,
+                    lastResort,
+                    overruled);
         }
 
         public Constraints withLagLimit(Optional<Duration> limit) {
             return new Constraints(
-                    sameDataCenter, sameRegion, limit, relayLogs, ignoredHosts, refusesKnownLoss, overruled);
+                    sameDataCenter,
+                    sameRegion,
+                    limit,
+                    relayLogs,
+                    ignoredHosts,
+                    refusesKnownLoss,
+                    lastResort,
+                    overruled);
         }
 
         public Constraints withRelayLogs(RelayLogs rule) {
             return new Constraints(
-                    sameDataCenter, sameRegion, lagLimit, rule, ignoredHosts, refusesKnownLoss, overruled);
+                    sameDataCenter, sameRegion, lagLimit, rule, ignoredHosts, refusesKnownLoss, lastResort, overruled);
         }
 
         public Constraints withIgnoredHosts(List<UserPattern> patterns) {
             return new Constraints(
-                    sameDataCenter, sameRegion, lagLimit, relayLogs, patterns, refusesKnownLoss, overruled);
+                    sameDataCenter, sameRegion, lagLimit, relayLogs, patterns, refusesKnownLoss, lastResort, overruled);
         }
 
         public Constraints withRefusalOfKnownLoss(boolean isWanted) {
-            return new Constraints(sameDataCenter, sameRegion, lagLimit, relayLogs, ignoredHosts, isWanted, overruled);
+            return new Constraints(
+                    sameDataCenter, sameRegion, lagLimit, relayLogs, ignoredHosts, isWanted, lastResort, overruled);
+        }
+
+        public Constraints with(LastResort allowed) {
+            return new Constraints(
+                    sameDataCenter,
+                    sameRegion,
+                    lagLimit,
+                    relayLogs,
+                    ignoredHosts,
+                    refusesKnownLoss,
+                    allowed,
+                    overruled);
         }
 
         /** The same, where a setting of the cluster's own policy has decided in place of these keys. */
@@ -162,7 +191,7 @@ public record RecoveryPolicy(
             Map<String, String> all = new HashMap<>(overruled);
             keys.forEach(key -> all.put(key, setting));
             return new Constraints(
-                    sameDataCenter, sameRegion, lagLimit, relayLogs, ignoredHosts, refusesKnownLoss, all);
+                    sameDataCenter, sameRegion, lagLimit, relayLogs, ignoredHosts, refusesKnownLoss, lastResort, all);
         }
 
         /** What people have to change: the key, or the setting that holds in its place. */

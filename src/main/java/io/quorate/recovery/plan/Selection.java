@@ -1,12 +1,16 @@
 package io.quorate.recovery.plan;
 
+import io.quorate.model.Instance;
 import io.quorate.model.InstanceKey;
 import io.quorate.model.Place;
+import io.quorate.model.SemiSync;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.ToLongFunction;
 
 /** Who of those that may be promoted is. */
 final class Selection {
@@ -18,21 +22,43 @@ final class Selection {
     private final List<Contender> ranked;
     private final Map<InstanceKey, CatchUp> catchUps = new HashMap<>();
 
-    /** At least one contender may be promoted. */
     Selection(PrimaryFailure failure, Contenders contenders, Judgement judgement, RecoveryPolicy policy) {
         this.failure = failure;
         this.contenders = contenders;
         this.judgement = judgement;
         this.policy = policy;
-        this.ranked = FirstChoice.sort(contenders.all(), contenders, failedPlace());
+        this.ranked = FirstChoice.sort(contenders, failure);
         ranked.forEach(c -> catchUps.put(c.key(), CatchUp.of(c, contenders, policy)));
     }
 
     /** Who is promoted, what speaks for it, and how it gets what it lacks. */
     record Winner(Contender contender, String reason, CatchUp catchUp) {}
 
+    /** Those that may be promoted. */
+    List<Contender> eligible() {
+        return ranked.stream().filter(judgement::mayBePromoted).toList();
+    }
+
+    /** All contenders, without regard to the winner; barred ones last. */
+    List<Contender> ranked() {
+        return ranked.stream()
+                .sorted(Comparator.comparingInt(judgement::penalty))
+                .toList();
+    }
+
+    /** At least one contender must be eligible. */
     Winner winner() {
-        List<Contender> pool = withLeastLoss();
+        return winnerAmong(eligible());
+    }
+
+    /** The winner if no replica can catch up from another. At least one contender must be eligible. */
+    Contender mostAdvanced() {
+        return winnerAmong(withLeast(eligible(), contenders::missing)).contender();
+    }
+
+    /** Losing nothing comes before drawbacks, and these before every preference. */
+    private Winner winnerAmong(List<Contender> candidates) {
+        List<Contender> pool = withLeast(withLeast(candidates, c -> catchUp(c).unobtainable()), judgement::penalty);
         Contender first = pool.get(0);
         if (failure.designated().isPresent()) {
             return winner(first, failure.isWantedByRule() ? "it is the other co-primary" : "an operator asked for it");
@@ -41,22 +67,20 @@ final class Selection {
                 pool.stream().filter(c -> canTakeOver(c, first)).toList();
         Optional<BetterPlaced.Choice> better = new BetterPlaced(first, failedPlace(), takers).choose();
         return better.map(choice -> winner(choice.contender(), choice.reason()))
-                .orElseGet(() -> winner(first, "it is the most advanced replica that may be promoted"));
+                .orElseGet(() -> winner(
+                        first,
+                        withLeast(candidates, contenders::missing).contains(first)
+                                ? "it is the most advanced replica that may be promoted"
+                                : "it ranks first among the replicas that can catch up"));
     }
 
     private Winner winner(Contender contender, String reason) {
         return new Winner(contender, reason, catchUp(contender));
     }
 
-    /** Losing nothing comes before every preference. */
-    private List<Contender> withLeastLoss() {
-        List<Contender> eligible =
-                ranked.stream().filter(judgement::mayBePromoted).toList();
-        long least = eligible.stream()
-                .mapToLong(c -> catchUp(c).unobtainable())
-                .min()
-                .orElseThrow(() -> new IllegalStateException("nobody may be promoted"));
-        return eligible.stream().filter(c -> catchUp(c).unobtainable() == least).toList();
+    private static List<Contender> withLeast(List<Contender> candidates, ToLongFunction<Contender> measure) {
+        long least = candidates.stream().mapToLong(measure).min().orElseThrow();
+        return candidates.stream().filter(c -> measure.applyAsLong(c) == least).toList();
     }
 
     private boolean canTakeOver(Contender taker, Contender first) {
@@ -73,18 +97,31 @@ final class Selection {
         return failure.failedMember().place();
     }
 
+    /** The replicas that hold transactions which the winner cannot get. */
+    List<Contender> holders(Winner winner) {
+        return winner.catchUp().unobtainable() == 0
+                ? List.of()
+                : ranked.stream()
+                        .filter(other ->
+                                other.isProgressClean() && !winner.catchUp().covers(other))
+                        .toList();
+    }
+
     /** What stays behind, a sentence for each replica that holds something; empty when nothing does. */
     List<String> lossNotes(Winner winner) {
-        if (winner.catchUp().unobtainable() == 0) {
-            return List.of();
-        }
-        List<String> notes = new ArrayList<>();
-        for (Contender other : ranked) {
-            if (other.isProgressClean() && !winner.catchUp().covers(other)) {
-                notes.add(lossNote(other, winner.catchUp()));
-            }
-        }
-        return notes;
+        return holders(winner).stream()
+                .map(holder -> lossNote(holder, winner.catchUp()))
+                .toList();
+    }
+
+    /** Whether these replicas alone can give all the semi-sync acknowledgements that a commit needs. */
+    boolean canAcknowledge(List<Contender> replicas) {
+        SemiSync source =
+                failure.failedMember().instance().map(Instance::semiSync).orElse(SemiSync.NONE);
+        long acknowledging = replicas.stream()
+                .filter(replica -> replica.instance().semiSync().replicaEnabled())
+                .count();
+        return source.sourceEnabled() && acknowledging >= Math.max(1, source.waitForReplicas());
     }
 
     /** With the transactions by name: whoever wants to save them must know which. */
@@ -100,11 +137,16 @@ final class Selection {
     /** For each contender, the winner first. */
     List<CandidateVerdict> verdicts(Winner winner) {
         List<CandidateVerdict> verdicts = new ArrayList<>();
-        verdicts.add(new CandidateVerdict(winner.contender().key(), true, false, praise(winner)));
+        verdicts.add(new CandidateVerdict(
+                winner.contender().key(),
+                true,
+                judgement.drawbacks(winner.contender().key()),
+                praise(winner)));
         for (Contender other : ranked) {
             if (!other.key().equals(winner.contender().key())) {
-                boolean isBarred = !judgement.reasonsAgainst(other.key()).isEmpty();
-                verdicts.add(new CandidateVerdict(other.key(), false, isBarred, against(other, winner)));
+
+                verdicts.add(new CandidateVerdict(
+                        other.key(), false, judgement.drawbacks(other.key()), against(other, winner)));
             }
         }
         return verdicts;
@@ -120,6 +162,10 @@ final class Selection {
                     .toList();
             reasons.add("it first gets " + contenders.words(missing) + " from " + String.join(", then ", donors));
         }
+        winner.catchUp().donors().stream()
+                .filter(Contender::hasErrant)
+                .forEach(donor -> reasons.add("this also copies the errant transactions of " + donor.key() + ": "
+                        + donor.errant().orElseThrow().toLine()));
         judgement.reasonsAgainst(winner.contender().key()).forEach(r -> reasons.add("although " + r));
         return reasons;
     }

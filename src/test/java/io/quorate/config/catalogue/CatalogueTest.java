@@ -134,6 +134,8 @@ class CatalogueTest {
                         "AwaitFailedPrimaryHours=24",
                         "AutomaticRejoin=never",
                         "FailMasterPromotionOnKnownLoss=false",
+                        "PreventLastResortPromotion=false",
+                        "AllowFilteredPromotion=false",
                         "FencingProcesses=[]",
                         "HookSets={}",
                         "CredentialSets={}");

@@ -123,9 +123,8 @@ class DeadPrimaryPlannerTest {
                 """);
         assertThat(plan.successor()).isEqualTo(key("db3"));
         assertThat(reasonAgainst(plan, "db2")).contains("errant transactions").contains(":1-3");
-        assertThat(plan.lossNotes())
-                .containsExactly("5 transactions that db2:3306 received cannot be had from it and stay there: "
-                        + "00000000-0000-0000-0000-000000000001:901-905");
+        assertThat(plan.lossNotes()).isEmpty();
+        assertThat(plan.lost()).isEmpty();
     }
 
     @Test
@@ -198,7 +197,7 @@ class DeadPrimaryPlannerTest {
     @Test
     void anotherDataCenterIsForbiddenAsASuccessorButStillGivesWhatItReceived() {
         String text = """
-                db1 primary refused dc=ny gtid=1-880
+                db1 primary refused dc=ny gtid=1-905
                 + db2 dc=sf gtid=1-905
                 + db3 dc=ny gtid=1-900
                 """;

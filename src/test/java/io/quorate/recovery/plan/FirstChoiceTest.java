@@ -43,9 +43,10 @@ class FirstChoiceTest {
 
     @Test
     void aServerOfALaterVersionThanMostIsPassedOver() {
-        RecoveryPlan plan = plan("* version=5.6.40\n" + SIX.replace("i830", "i830 version=5.7.22"));
+        RecoveryPlan plan = plan(
+                "* version=5.6.40\n" + SIX.replace("i830 gtid=1-830", "i830 gtid=1-820 version=5.7.22 rule=prefer"));
         assertThat(plan.successor()).isEqualTo(key("i820"));
-        assertThat(plan.lost().keySet()).containsExactly(key("i830"));
+        assertThat(plan.lost()).isEmpty();
     }
 
     @Test
@@ -59,7 +60,8 @@ class FirstChoiceTest {
 
     @Test
     void aTieOfVersionsIsWonByTheLower() {
-        String half = SIX.replace("i830", "i830 version=5.7.22")
+        String half = SIX.replace("1-730", "1-830")
+                .replace("i830", "i830 version=5.7.22")
                 .replace("i820", "i820 version=5.7.22")
                 .replace("i810", "i810 version=5.7.22");
         assertThat(plan("* version=5.6.40\n" + half).successor()).isEqualTo(key("i730"));
@@ -67,7 +69,8 @@ class FirstChoiceTest {
 
     @Test
     void aTieOfLogFormatsIsWonByTheSmaller() {
-        String half = SIX.replace("i830", "i830 format=ROW")
+        String half = SIX.replace("1-730", "1-830")
+                .replace("i830", "i830 format=ROW")
                 .replace("i820", "i820 format=ROW")
                 .replace("i810", "i810 format=ROW");
         assertThat(plan("* format=STATEMENT\n" + half).successor()).isEqualTo(key("i730"));
@@ -87,7 +90,7 @@ class FirstChoiceTest {
     void progressComesBeforeThePromotionRule() {
         String text = SIX.replace("i830", "i830 rule=prefer_not");
         Contenders contenders = contenders(text);
-        assertThat(FirstChoice.sort(contenders.all(), contenders, io.quorate.model.Place.UNKNOWN))
+        assertThat(FirstChoice.sort(contenders, Plans.failure(text)))
                 .first()
                 .extracting(Contender::key)
                 .isEqualTo(key("i830"));

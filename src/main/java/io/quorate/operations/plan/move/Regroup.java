@@ -65,7 +65,8 @@ public record Regroup(InstanceKey source) implements Operation {
         if (situation.replicasOf(source).isEmpty()) {
             return Checked.refused(RefusalCode.NOBODY, source + " has no replicas");
         }
-        Optional<Instance> best = Candidates.of(situation, source).best();
+        Optional<Instance> best =
+                situation.policy().ranking().rank(situation.topology(), source).bestWithoutCatchUp();
         return best.map(Checked::of)
                 .orElseGet(() -> Checked.refused(
                         RefusalCode.NOBODY, "none of the replicas of " + source + " can be a source for the others"));

@@ -38,18 +38,25 @@ record Acknowledgements(SemiSync primary, SortedMap<InstanceKey, SemiSync> all) 
                 all);
     }
 
-    /** What of the newest transactions would be lost with the primary. */
-    String risk() {
-        boolean isWaiting = primary.sourceEnabled()
+    boolean isWaiting() {
+        return primary.sourceEnabled()
                 && primary.sourceActive()
                 && primary.waitForReplicas() > 0
                 && primary.sourceClients() >= primary.waitForReplicas();
-        if (!isWaiting) {
+    }
+
+    boolean mayFallBack() {
+        return isImpatient(primary) || !primary.waitsAlone();
+    }
+
+    /** What of the newest transactions would be lost with the primary. */
+    String risk() {
+        if (!isWaiting()) {
             return "what no replica has received by then: replication is asynchronous";
         }
         String waiting = "commits wait for " + primary.waitForReplicas() + " of " + primary.sourceClients()
                 + " semi-synchronous replicas";
-        return isImpatient(primary) || !primary.waitsAlone()
+        return mayFallBack()
                 ? "nothing that clients were told is written, unless it gave up waiting: " + waiting
                 : "nothing that clients were told is written: " + waiting;
     }

@@ -11,10 +11,13 @@ import io.quorate.analysis.Subject;
 import io.quorate.model.FailureSummary;
 import io.quorate.model.InstanceKey;
 import io.quorate.model.Member;
+import io.quorate.model.Privileges;
 import io.quorate.model.ProbeFailure;
 import io.quorate.model.RecoveryKind;
 import io.quorate.model.Topology;
+import io.quorate.recovery.plan.CandidateVerdict;
 import io.quorate.recovery.plan.PrimaryFailure;
+import io.quorate.recovery.plan.ProbeSkew;
 import io.quorate.recovery.plan.RecoveryGate;
 import io.quorate.recovery.plan.RecoveryPolicy;
 import io.quorate.recovery.plan.adjustment.Adjustment;
@@ -23,7 +26,6 @@ import io.quorate.recovery.plan.gate.Gate;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 
 /** Follows failures of one cluster, real and supposed ones, through everything that a recovery has to pass. */
@@ -57,23 +59,14 @@ public final class Outlooks {
      * What operators set for the cluster.
      *
      * @param hookTrouble why hooks that may veto a failover cannot run; empty when they can
-     * @param lacks privileges that the nodes' account is known to lack, by server; a server that lacks none is not there
      * @param asksForLag whether {@code ReplicationLagQuery} is set, so that a replica can tell its lag without its source
      */
     public record Rules(
-            RecoveryPolicy policy,
-            AnalysisSettings analysis,
-            Optional<String> hookTrouble,
-            Map<InstanceKey, List<String>> lacks,
-            boolean asksForLag) {
-
-        public Rules {
-            lacks = Map.copyOf(lacks);
-        }
+            RecoveryPolicy policy, AnalysisSettings analysis, Optional<String> hookTrouble, boolean asksForLag) {
 
         /** Of which no trouble is known. */
         public Rules(RecoveryPolicy policy, AnalysisSettings analysis) {
-            this(policy, analysis, Optional.empty(), Map.of(), false);
+            this(policy, analysis, Optional.empty(), false);
         }
     }
 
@@ -123,7 +116,8 @@ public final class Outlooks {
     }
 
     private Outlook supposed(InstanceKey key) {
-        Topology after = SupposedDeath.of(key, scene.topology(), rules.asksForLag(), scene.now());
+        Topology after =
+                SupposedDeath.of(key, ProbeSkew.removed(scene.topology(), key), rules.asksForLag(), scene.now());
         AnalysisMemory memory = AnalysisMemory.startingAt(Instant.EPOCH).after(after);
         Diagnosis diagnosis =
                 Analyzer.examine(after.member(key).orElseThrow(), after, rules.analysis(), memory, scene.now());
@@ -317,12 +311,19 @@ public final class Outlooks {
     }
 
     private Check privileges(Succession succession) {
-        Optional<InstanceKey> successor = succession.successor();
+        Optional<InstanceKey> successor = succession
+                .successor()
+                .or(() -> succession.candidates().stream()
+                        .filter(CandidateVerdict::lacksOnlyPrivileges)
+                        .map(CandidateVerdict::key)
+                        .findFirst());
         if (successor.isEmpty()) {
             return Check.notReached(Gate.PRIVILEGES, NOTHING_TO_DO);
         }
-        List<String> lacking = rules.lacks().getOrDefault(successor.get(), List.of()).stream()
-                .filter(Privileges::isIndispensable)
+        List<String> lacking = scene.topology().member(successor.get()).flatMap(Member::instance).stream()
+                .flatMap(instance -> instance.hindrances().missingPrivileges().stream())
+                .filter(privilege -> Privileges.isIndispensable(
+                        privilege, rules.policy().promotion().isApplied()))
                 .toList();
         return lacking.isEmpty()
                 ? Check.pass(

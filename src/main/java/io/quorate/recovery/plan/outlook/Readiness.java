@@ -1,5 +1,6 @@
 package io.quorate.recovery.plan.outlook;
 
+import io.quorate.analysis.StallPolicy;
 import io.quorate.model.Member;
 import io.quorate.model.Topology;
 import io.quorate.recovery.plan.gate.Check;
@@ -14,6 +15,8 @@ import java.util.Optional;
  * @param head what becomes of its primary; empty when no head is known
  * @param sources what becomes of the others that have replicas
  * @param risk what of the newest transactions would be lost with the primary
+ * @param maxLoss the same as a code; empty when no primary is known
+ * @param stall how long a silent primary is waited for; empty when no primary is known
  */
 public record Readiness(
         Topology topology,
@@ -22,7 +25,9 @@ public record Readiness(
         Optional<Outlook> head,
         List<Outlook> sources,
         List<Warning> warnings,
-        String risk) {
+        String risk,
+        Optional<MaxLoss> maxLoss,
+        Optional<StallPolicy> stall) {
 
     /** Worst first. */
     public enum State {
@@ -48,6 +53,7 @@ public record Readiness(
                 .filter(m -> !topology.replicasOf(m.key()).isEmpty())
                 .map(outlooks::ifDead)
                 .toList();
+        Optional<LossForecast> loss = head.map(outlook -> LossForecast.of(topology, outlook));
         return new Readiness(
                 topology,
                 outlooks.scene().alias(),
@@ -55,7 +61,10 @@ public record Readiness(
                 head,
                 sources,
                 Warnings.of(topology, head, sources, outlooks.rules()),
-                primary.isPresent() ? Acknowledgements.of(topology).risk() : "");
+                loss.map(LossForecast::sentence).orElse(""),
+                loss.map(LossForecast::bound),
+                primary.map(member ->
+                        StallPolicy.of(topology, member.key(), outlooks.rules().analysis())));
     }
 
     private static State state(Topology topology, Optional<Outlook> head, Outlooks outlooks) {

@@ -1,12 +1,12 @@
 package io.quorate.recovery.plan.outlook;
 
-import io.quorate.model.Amount;
 import io.quorate.model.InstanceKey;
 import io.quorate.model.RecoveryKind;
 import io.quorate.model.RecoveryRecord;
 import io.quorate.operations.plan.Plan;
 import io.quorate.recovery.plan.CandidateVerdict;
 import io.quorate.recovery.plan.DeadPrimaryPlanner;
+import io.quorate.recovery.plan.InFlightRisk;
 import io.quorate.recovery.plan.PrimaryFailure;
 import io.quorate.recovery.plan.RecoveryPlan;
 import io.quorate.recovery.plan.RecoveryPolicy;
@@ -33,6 +33,7 @@ import java.util.TreeMap;
  * @param losses transactions that are known to stay behind, a sentence each
  * @param left replicas that could not follow, each with the reason
  * @param script what would be done; empty when nothing would
+ * @param inFlight what transactions in flight could change; none once the primary has failed
  */
 public record Succession(
         Check check,
@@ -40,7 +41,8 @@ public record Succession(
         List<CandidateVerdict> candidates,
         List<String> losses,
         Map<InstanceKey, String> left,
-        Optional<Script> script) {
+        Optional<Script> script,
+        InFlightRisk inFlight) {
 
     public Succession {
         candidates = List.copyOf(candidates);
@@ -74,59 +76,40 @@ public record Succession(
                 List.of(),
                 List.of(),
                 Map.of(),
-                Optional.empty());
+                Optional.empty(),
+                InFlightRisk.NONE);
     }
 
     private static Succession ofHead(PrimaryFailure failure, RecoveryPolicy policy) {
         DeadPrimaryPlanner planner = new DeadPrimaryPlanner(policy);
         return planner.preview(failure)
-                .fold(plan -> promoting(plan, failure, planner), refusal -> refused(refusal, failure));
+                .fold(plan -> promoting(plan, failure, policy), refusal -> refused(refusal, failure, policy));
     }
 
-    private static Succession promoting(RecoveryPlan plan, PrimaryFailure failure, DeadPrimaryPlanner planner) {
+    private static Succession promoting(RecoveryPlan plan, PrimaryFailure failure, RecoveryPolicy policy) {
+        boolean isSupposed = failure.seen().isEmpty();
+        InFlightRisk inFlight = isSupposed ? InFlightRisk.of(failure, policy) : InFlightRisk.NONE;
         return new Succession(
-                Check.pass(Gate.SUCCESSOR, plan.successor() + " can", ""),
+                isSupposed
+                        ? SuccessorCheck.predicted(plan, inFlight, failure.topology(), policy)
+                        : SuccessorCheck.passed(plan),
                 Optional.of(plan.successor()),
                 plan.verdicts(),
                 plan.lossNotes(),
                 plan.lost(),
-                Optional.of(Script.of(failure, plan, planner, Plan.NOTHING)));
+                Optional.of(Script.of(failure, plan, new DeadPrimaryPlanner(policy), Plan.NOTHING)),
+                inFlight);
     }
 
-    private static Succession refused(Refusal refusal, PrimaryFailure failure) {
-        // Somebody could take over, if it were not for what would be lost.
-        boolean isForLoss = refusal.verdicts().stream().anyMatch(CandidateVerdict::isChosen);
-        String reason = refusal.reasons().get(0);
+    private static Succession refused(Refusal refusal, PrimaryFailure failure, RecoveryPolicy policy) {
         return new Succession(
-                isForLoss
-                        ? Check.fail(
-                                Gate.SUCCESSOR,
-                                reason,
-                                "FailMasterPromotionOnKnownLoss",
-                                "bring " + failure.failed() + " back; or let it be lost: quorate-client policy "
-                                        + failure.topology().name() + " set refuseKnownLoss=false")
-                        : Check.fail(
-                                Gate.SUCCESSOR,
-                                reason + against(refusal.verdicts()),
-                                "",
-                                refusal.verdicts().isEmpty()
-                                        ? "let a replica answer and replicate"
-                                        : "lift what speaks against one of the replicas"),
+                SuccessorCheck.refused(refusal, failure, policy),
                 Optional.empty(),
                 refusal.verdicts(),
                 List.of(),
                 Map.of(),
-                Optional.empty());
-    }
-
-    /** What speaks against each, where they are few enough to be read; else against the first. */
-    private static String against(List<CandidateVerdict> verdicts) {
-        List<String> each = verdicts.stream()
-                .limit(verdicts.size() <= 3 ? 3 : 1)
-                .map(verdict -> verdict.key() + ": " + String.join(", ", verdict.reasons()))
-                .toList();
-        String more = verdicts.size() > 3 ? "; and " + Amount.of(verdicts.size() - 1, "other") : "";
-        return each.isEmpty() ? "" : " (" + String.join("; ", each) + more + ")";
+                Optional.empty(),
+                InFlightRisk.NONE);
     }
 
     private static Succession ofSource(
@@ -147,6 +130,7 @@ public record Succession(
                 List.of(),
                 List.of(),
                 left,
-                Optional.of(script).filter(s -> !s.plan().isEmpty()));
+                Optional.of(script).filter(s -> !s.plan().isEmpty()),
+                InFlightRisk.NONE);
     }
 }

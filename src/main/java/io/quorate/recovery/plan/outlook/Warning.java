@@ -15,6 +15,16 @@ public record Warning(Kind kind, String sentence) {
         NO_BINARY_LOG,
         /** Fewer replicas could testify to the death of the primary than operators ask for. */
         FEW_WITNESSES,
+        /** The successor has errant GTIDs, a minority version or binlog format, or tolerated filters. */
+        LAST_RESORT,
+        /** A filter keeps or kept rows from a replica. */
+        INCOMPLETE_DATA,
+        /** Errant transactions of a replica could be copied to the successor. */
+        ERRANT_DONOR,
+        /** Another replica is promoted if only that choice saves the last transactions. */
+        ALTERNATIVE_SUCCESSOR,
+        /** A replica accepts writes. */
+        WRITABLE_REPLICA,
         /** The successor is in another data center. */
         OTHER_DATA_CENTER,
         /** The successor has much to apply before it can take writes. */

@@ -4,6 +4,9 @@ import io.quorate.model.InstanceKey;
 import io.quorate.model.Member;
 import io.quorate.model.Topology;
 import io.quorate.recovery.plan.CandidateVerdict;
+import io.quorate.recovery.plan.Drawback;
+import io.quorate.recovery.plan.InFlightRisk;
+import io.quorate.recovery.plan.IncompleteData;
 import io.quorate.recovery.plan.gate.Check;
 import io.quorate.recovery.plan.outlook.Warning.Kind;
 import java.time.Duration;
@@ -11,7 +14,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.TreeMap;
+import java.util.stream.Collectors;
 
 /** What to see to by daylight. */
 final class Warnings {
@@ -37,18 +40,65 @@ final class Warnings {
                 .exceptions()
                 .forEach(sentence -> warnings.add(Kind.IMPATIENT_SEMI_SYNC, sentence));
         sources.forEach(warnings::addOfSource);
-        new TreeMap<>(rules.lacks()).forEach((key, lacking) -> {
-            if (topology.member(key).isPresent()) {
-                warnings.add(
-                        Kind.MISSING_PRIVILEGE,
-                        "the nodes' account lacks " + String.join(", ", lacking) + " on " + key);
-            }
-        });
+        topology.members().stream().filter(Member::isLastCheckValid).forEach(warnings::addOfServer);
         return warnings.found;
     }
 
     private void add(Kind kind, String sentence) {
         found.add(new Warning(kind, sentence));
+    }
+
+    static String names(List<InstanceKey> servers) {
+        return servers.stream().map(InstanceKey::toString).collect(Collectors.joining(" or "));
+    }
+
+    private void addOfServer(Member member) {
+        InstanceKey key = member.key();
+        member.instance().ifPresent(instance -> {
+            List<String> lacking = instance.hindrances().missingPrivileges();
+            if (!lacking.isEmpty()) {
+                add(Kind.MISSING_PRIVILEGE, "the nodes' account lacks " + String.join(", ", lacking) + " on " + key);
+            }
+            if (member.depth() > 0 && !member.isCoPrimary() && instance.group().isEmpty() && !instance.isReadOnly()) {
+                add(
+                        Kind.WRITABLE_REPLICA,
+                        "replica " + key + " accepts writes; run: quorate-client set-read-only " + key);
+            }
+            if (member.depth() == 0 && !instance.binaryLog().filter().isEmpty()) {
+                add(
+                        Kind.INCOMPLETE_DATA,
+                        "no replica has the rows that " + key + " leaves out of its binary log: "
+                                + instance.binaryLog().filter());
+            }
+        });
+        topology.primary()
+                .filter(primary -> !primary.key().equals(key))
+                .flatMap(primary -> IncompleteData.of(member, primary, topology))
+                .ifPresent(cause -> add(Kind.INCOMPLETE_DATA, "the data of " + key + " may be incomplete: " + cause));
+    }
+
+    private void addOfChoice(Succession succession, InstanceKey successor) {
+        succession.candidates().stream().filter(CandidateVerdict::isChosen).forEach(chosen -> {
+            if (chosen.drawbacks().contains(Drawback.BLEMISH)
+                    || chosen.drawbacks().contains(Drawback.FILTERED)) {
+                add(Kind.LAST_RESORT, "as a last resort, " + chosen.describe());
+            }
+            if (chosen.drawbacks().contains(Drawback.BLOCKED)) {
+                add(Kind.SLOW_PROMOTION, "the promotion would wait for a lock; " + chosen.describe());
+            }
+        });
+        InFlightRisk inFlight = succession.inFlight();
+        if (!inFlight.alternatives().isEmpty()) {
+            add(
+                    Kind.ALTERNATIVE_SUCCESSOR,
+                    names(inFlight.alternatives()) + " may be promoted instead, if " + successor
+                            + " lacks the last transactions");
+        }
+        inFlight.errantDonors()
+                .forEach(donor -> add(
+                        Kind.ERRANT_DONOR,
+                        "if " + successor + " has to catch up from " + donor
+                                + ", it also gets the errant transactions of that replica"));
     }
 
     private void addOfWitnesses(Outlook outlook, int wanted) {
@@ -70,6 +120,7 @@ final class Warnings {
         if (succession.candidates().size() - barred.size() == 1) {
             add(Kind.LAST_CANDIDATE, "after " + successor + " nobody is left to be promoted" + reasons(barred));
         }
+        addOfChoice(succession, successor);
         addOfLogs(outlook.server());
         addOfPlaces(outlook.server(), successor);
         topology.member(successor)

@@ -3,7 +3,7 @@ package io.quorate.recovery.plan.relocation;
 import io.quorate.model.Instance;
 import io.quorate.model.InstanceKey;
 import io.quorate.model.Member;
-import io.quorate.operations.plan.move.Candidates;
+import io.quorate.recovery.plan.FailoverRanking;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -53,8 +53,9 @@ public final class IntermediatePlanner implements RelocationPlanner {
         if (who.size() < 2 || before.stream().anyMatch(Round::isOfHead)) {
             return Optional.empty();
         }
-        Optional<InstanceKey> head = Candidates.of(left.situation(), left.failed())
-                .best()
+        Optional<InstanceKey> head = FailoverRanking.of(left.policy())
+                .rank(left.topology(), left.failed(), left.policy().mayNotLead().negate())
+                .bestWithoutCatchUp()
                 .map(Instance::key)
                 .filter(who::contains);
         return head.flatMap(key -> elsewhere(

@@ -100,9 +100,7 @@ final class PreFlight {
                             + pair.link().sqlThread(),
                     "start-replica it");
         }
-        if (pair.link().isFiltered()) {
-            filtered();
-        }
+
         if (Stream.of(primary, target).anyMatch(i -> i.group().isPresent())) {
             obstacle(
                     RefusalCode.GROUP_MEMBER,
@@ -115,15 +113,6 @@ final class PreFlight {
         if (target.channels().size() > 1) {
             notes.add(target.key() + " has " + target.channels().size()
                     + " channels; only the one from the primary is given up");
-        }
-    }
-
-    private void filtered() {
-        String what = target.key() + " has replication filters, so that it may lack what the primary holds";
-        if (request.designated().isPresent()) {
-            notes.add(what);
-        } else {
-            obstacle(RefusalCode.CANNOT_REPLICATE, what, "name it as the target if that is meant");
         }
     }
 

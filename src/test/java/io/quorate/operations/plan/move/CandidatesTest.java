@@ -70,6 +70,19 @@ class CandidatesTest {
                 .endsWith(last);
     }
 
+    @ParameterizedTest
+    @CsvSource({"dc=far", "delay=1h", "filtered", "waits-for=lock", "errant=1", "stopped", "tag=incomplete-data"})
+    void regroupAndTheCandidateQueryPassOverWhatAFailoverDoes(String flaw) {
+        String drawing = "db1 primary\n+ db2 " + flaw + "\n+ db3\n+ db4";
+
+        assertThat(Candidates.of(Situations.of(drawing), key("db1")).best().map(Instance::key))
+                .contains(key("db3"));
+        assertThat(Situations.ready(new Regroup(key("db1")), drawing)
+                        .prediction()
+                        .chosen())
+                .contains(key("db3"));
+    }
+
     @Test
     void whatWasWrittenToAReplicaAloneMakesItNoBetter() {
         assertThat(Candidates.of(Situations.of("""

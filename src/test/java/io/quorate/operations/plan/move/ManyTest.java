@@ -138,7 +138,7 @@ class ManyTest {
     @Test
     void theBestReplicaLeadsTheOthers() {
         Planned.Ready ready = ready(new Regroup(key("db1")), """
-                db1 primary
+                db1 primary seen=3s
                 + db2 gtid=1-900
                 + db3 gtid=1-905
                 + db4 gtid=1-890

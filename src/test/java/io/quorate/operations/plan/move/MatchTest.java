@@ -10,6 +10,7 @@ import io.quorate.operations.plan.Planned;
 import io.quorate.operations.plan.Situation;
 import io.quorate.operations.plan.pseudogtid.MarkerRule;
 import io.quorate.operations.plan.pseudogtid.PseudoGtid;
+import io.quorate.recovery.plan.FailoverRanking;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -31,8 +32,12 @@ class MatchTest {
             new PseudoGtid(MarkerRule.holding("_pseudo_gtid_", "asc:"), List.of(), 10_000);
 
     private static Planned plan(Operation operation, String drawing) {
-        return operation.plan(
-                new Situation(Topologies.parse(drawing), OperationPolicy.DEFAULTS.matchingBy(RULE), Topologies.NOW));
+        return operation.plan(new Situation(
+                Topologies.parse(drawing),
+                OperationPolicy.DEFAULTS
+                        .rankingBy(FailoverRanking.of(OperationPolicy.DEFAULTS))
+                        .matchingBy(RULE),
+                Topologies.NOW));
     }
 
     private static Planned.Ready ready(Operation operation, String drawing) {

@@ -6,6 +6,7 @@ import io.quorate.operations.plan.Operation;
 import io.quorate.operations.plan.OperationPolicy;
 import io.quorate.operations.plan.Planned;
 import io.quorate.operations.plan.Situation;
+import io.quorate.recovery.plan.FailoverRanking;
 
 /** Planning in a drawn topology. */
 final class Situations {
@@ -17,7 +18,10 @@ final class Situations {
     }
 
     static Situation of(String drawing) {
-        return new Situation(Topologies.parse(drawing), OperationPolicy.DEFAULTS, Topologies.NOW);
+        return new Situation(
+                Topologies.parse(drawing),
+                OperationPolicy.DEFAULTS.rankingBy(FailoverRanking.of(OperationPolicy.DEFAULTS)),
+                Topologies.NOW);
     }
 
     static Planned plan(Operation operation, String drawing) {

@@ -14,7 +14,6 @@ import io.quorate.recovery.plan.gate.Gate;
 import io.quorate.recovery.plan.outlook.Readiness.State;
 import java.time.Duration;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Collectors;
 import org.junit.jupiter.api.Test;
@@ -89,16 +88,7 @@ class OutlookTest {
     /** It costs a minute when a transaction was cut off, not the failover. */
     @Test
     void aPrivilegeThatSavesTimeIsMissedAndNoObstacle() {
-        Readiness ready = Readiness.of(Scenes.of(
-                HEALTHY,
-                new Outlooks.Rules(
-                        Scenes.EVERYWHERE,
-                        AnalysisSettings.DEFAULT,
-                        Optional.empty(),
-                        Map.of(Topologies.key("db2"), List.of("SYSTEM_USER")),
-                        false),
-                new RecoveryGate.Facts(false, List.of()),
-                Optional.of("node1")));
+        Readiness ready = Readiness.of(Scenes.of(HEALTHY.replace("db2", "db2 lacks=SYSTEM_USER"), Scenes.EVERYWHERE));
         assertThat(ready.state()).isEqualTo(State.READY);
         assertThat(ready.warnings())
                 .containsExactly(new Warning(
@@ -355,7 +345,7 @@ class OutlookTest {
     private static Readiness limitedReadiness(RecoveryPolicy policy, boolean asksForLag) {
         return Readiness.of(Scenes.of(
                 HEALTHY,
-                new Outlooks.Rules(policy, AnalysisSettings.DEFAULT, Optional.empty(), Map.of(), asksForLag),
+                new Outlooks.Rules(policy, AnalysisSettings.DEFAULT, Optional.empty(), asksForLag),
                 new RecoveryGate.Facts(false, List.of()),
                 Optional.of("node1")));
     }

@@ -17,7 +17,6 @@ import io.quorate.recovery.plan.gate.Gate;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 
 /** For each gate a cluster that it keeps from being recovered, and nothing else does. */
@@ -56,17 +55,7 @@ final class ShutGates {
             case EARLIER_RECOVERY -> after(ended(record("db9"), "db1"));
             case LEADER -> Scenes.of(DEAD, rules(Optional.empty()), NOTHING, Optional.empty());
             case SUCCESSOR -> drawn("db1 primary refused\n+ db2 io-error rule=must_not\n+ db3 io-error no-binlog");
-            case PRIVILEGES ->
-                Scenes.of(
-                        DEAD,
-                        new Outlooks.Rules(
-                                Scenes.EVERYWHERE,
-                                AnalysisSettings.DEFAULT,
-                                Optional.empty(),
-                                Map.of(Topologies.key("db2"), List.of("RELOAD")),
-                                false),
-                        NOTHING,
-                        Optional.of("node1"));
+            case PRIVILEGES -> drawn("* lacks=RELOAD\n" + DEAD);
             case HOOKS ->
                 Scenes.of(
                         DEAD,
@@ -123,7 +112,7 @@ final class ShutGates {
     }
 
     private static Outlooks.Rules rules(Optional<String> hookTrouble) {
-        return new Outlooks.Rules(Scenes.EVERYWHERE, AnalysisSettings.DEFAULT, hookTrouble, Map.of(), false);
+        return new Outlooks.Rules(Scenes.EVERYWHERE, AnalysisSettings.DEFAULT, hookTrouble, false);
     }
 
     private static Outlooks scene(

@@ -1,6 +1,5 @@
-package io.quorate.recovery.plan.outlook;
+package io.quorate.model;
 
-import io.quorate.model.ServerVersion;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.HashSet;
@@ -23,9 +22,8 @@ public final class Privileges {
     private static final List<String> RESETTING = List.of("RELOAD");
 
     private static final List<String> REPLICATING =
-            List.of("REPLICATION_SLAVE_ADMIN", "REPLICATION SLAVE ADMIN", "REPLICATION REPLICA ADMIN", "SUPER");
-    private static final List<String> OPENING =
-            List.of("SYSTEM_VARIABLES_ADMIN", "READ_ONLY ADMIN", "READ ONLY ADMIN", "SUPER");
+            List.of("REPLICATION_SLAVE_ADMIN", "REPLICATION SLAVE ADMIN", "REPLICATION REPLICA ADMIN");
+    private static final List<String> OPENING = List.of("SYSTEM_VARIABLES_ADMIN", "READ_ONLY ADMIN", "READ ONLY ADMIN");
 
     /** To end an applier that waits for the rest of a transaction; it waits for a minute otherwise. */
     private static final String SAVING_TIME = "SYSTEM_USER";
@@ -53,8 +51,14 @@ public final class Privileges {
         if (!held.contains("ALL PRIVILEGES") && !held.contains("ALL")) {
             add(missing, held, RESETTING, "RELOAD");
             boolean isSplit = version.isMariaDb() ? version.isAtLeast(10, 5, 0) : version.isAtLeast(8, 0, 0);
-            add(missing, held, REPLICATING, isSplit ? name(version, 0) : "SUPER");
-            add(missing, held, OPENING, isSplit ? name(version, 1) : "SUPER");
+            // MariaDB took READ_ONLY ADMIN out of SUPER in 10.11, and the other split privileges in 11.0.
+            boolean isSuper = held.contains("SUPER");
+            if (!isSuper || (version.isMariaDb() && version.isAtLeast(11, 0, 1))) {
+                add(missing, held, REPLICATING, isSplit ? name(version, 0) : "SUPER");
+            }
+            if (!isSuper || (version.isMariaDb() && version.isAtLeast(10, 11, 0))) {
+                add(missing, held, OPENING, isSplit ? name(version, 1) : "SUPER");
+            }
             if (!version.isMariaDb() && version.isAtLeast(8, 0, 16)) {
                 add(missing, held, List.of(SAVING_TIME), SAVING_TIME);
             }
@@ -62,9 +66,14 @@ public final class Privileges {
         return missing.stream().distinct().toList();
     }
 
-    /** Whether a promotion fails without it; else it only takes longer. */
-    static boolean isIndispensable(String privilege) {
-        return !privilege.equals(SAVING_TIME);
+    /**
+     * Whether a promotion fails without the privilege.
+     *
+     * @param makesWritable whether the promotion resets replication and clears {@code read_only}
+     */
+    public static boolean isIndispensable(String privilege, boolean makesWritable) {
+        return !privilege.equals(SAVING_TIME)
+                && (makesWritable || !(RESETTING.contains(privilege) || OPENING.contains(privilege)));
     }
 
     private static void add(List<String> missing, Set<String> held, List<String> oneOf, String name) {

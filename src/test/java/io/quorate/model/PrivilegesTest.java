@@ -1,10 +1,7 @@
-package io.quorate.recovery.plan.outlook;
+package io.quorate.model;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.quorate.model.Instance;
-import io.quorate.model.ServerVersion;
-import io.quorate.model.Topologies;
 import java.util.List;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -30,6 +27,9 @@ class PrivilegesTest {
             version=8.0.31         | GRANT USAGE ON *.* TO `q`@`%`;GRANT `operator`@`%` TO `q`@`%`    | ""
             version=5.7.22         | GRANT PROCESS ON *.* TO 'q'@'%'                                  | RELOAD, SUPER
             mariadb version=11.4.5 | GRANT RELOAD, REPLICATION SLAVE ADMIN ON *.* TO `q`@`%`          | READ_ONLY ADMIN
+            mariadb version=10.6.9 | GRANT RELOAD, SUPER ON *.* TO `q`@`%`                            | ""
+            mariadb version=10.11.6 | GRANT RELOAD, SUPER ON *.* TO `q`@`%`                           | READ_ONLY ADMIN
+            mariadb version=11.4.5 | GRANT RELOAD, SUPER ON *.* TO `q`@`%`                            | REPLICATION SLAVE ADMIN, READ_ONLY ADMIN
             """)
     void namesWhatIsMissing(String server, String grants, String missing) {
         assertThat(String.join(", ", Privileges.missing(List.of(grants.split(";")), version(server))))

@@ -1,0 +1,21 @@
+package io.quorate.recovery.plan;
+
+/**
+ * Which flawed replicas may be promoted when no better one can be.
+ *
+ * @param isPrevented {@code PreventLastResortPromotion}: replicas with errant GTIDs, a minority version or a minority
+ *     binlog format are promoted only by name
+ * @param allowsFiltered {@code AllowFilteredPromotion}: the operator declares that filters exclude no needed data
+ */
+public record LastResort(boolean isPrevented, boolean allowsFiltered) {
+
+    public static final LastResort DEFAULT = new LastResort(false, false);
+
+    public LastResort preventing(boolean isWanted) {
+        return new LastResort(isWanted, allowsFiltered);
+    }
+
+    public LastResort allowingFiltered(boolean isWanted) {
+        return new LastResort(isPrevented, isWanted);
+    }
+}

@@ -1,0 +1,112 @@
+package io.quorate.recovery.plan.outlook;
+
+import io.quorate.model.Amount;
+import io.quorate.model.Instance;
+import io.quorate.model.Member;
+import io.quorate.model.SemiSync;
+import io.quorate.model.Topology;
+import io.quorate.recovery.plan.CandidateVerdict;
+import io.quorate.recovery.plan.InFlightRisk;
+import io.quorate.recovery.plan.PrimaryFailure;
+import io.quorate.recovery.plan.RecoveryPlan;
+import io.quorate.recovery.plan.RecoveryPolicy;
+import io.quorate.recovery.plan.Refusal;
+import io.quorate.recovery.plan.gate.Check;
+import io.quorate.recovery.plan.gate.Gate;
+import java.time.Duration;
+import java.util.List;
+import java.util.stream.Stream;
+
+/** The successor gate for a primary. A prediction passes only if it holds whenever the primary dies. */
+final class SuccessorCheck {
+
+    /** A recovery waits this long for the new primary to be able to commit. */
+    private static final Duration COMMIT_PATIENCE = Duration.ofSeconds(10);
+
+    private SuccessorCheck() {}
+
+    static Check passed(RecoveryPlan plan) {
+        return Check.pass(Gate.SUCCESSOR, plan.successor() + " can", "");
+    }
+
+    static Check predicted(RecoveryPlan plan, InFlightRisk inFlight, Topology topology, RecoveryPolicy policy) {
+        String refusal = "the failover is refused if only " + Warnings.names(inFlight.nonDonors())
+                + " received the last commit, because no candidate can copy it from there";
+        if (inFlight.canBlockFailover()) {
+            return Check.fail(
+                    Gate.SUCCESSOR, refusal, "", "quorate-client disable-semi-sync-replica on each of these replicas");
+        }
+        if (policy.constraints().refusesKnownLoss() && !inFlight.nonDonors().isEmpty()) {
+            return Check.fail(
+                    Gate.SUCCESSOR,
+                    refusal,
+                    "FailMasterPromotionOnKnownLoss",
+                    "relocate these replicas below another replica");
+        }
+        if (wouldBlockCommits(plan, topology)) {
+            return Check.fail(
+                    Gate.SUCCESSOR,
+                    plan.successor()
+                            + " would be promoted but could not commit: too few semi-sync replicas would follow it",
+                    "",
+                    "add a semi-sync replica, or: quorate-client disable-semi-sync-master " + plan.successor());
+        }
+        return passed(plan);
+    }
+
+    private static boolean wouldBlockCommits(RecoveryPlan plan, Topology topology) {
+        SemiSync own = topology.member(plan.successor())
+                .flatMap(Member::instance)
+                .map(Instance::semiSync)
+                .orElse(SemiSync.NONE);
+        long acknowledging = Stream.concat(
+                        plan.following().servers().stream().flatMap(key -> topology.member(key).stream()),
+                        topology.replicasOf(plan.successor()).stream())
+                .filter(Member::isLastCheckValid)
+                .flatMap(member -> member.instance().stream())
+                .filter(replica -> replica.semiSync().replicaEnabled())
+                .flatMap(replica -> replica.channel().stream())
+                .filter(channel -> !channel.isStoppedByOperator())
+                .count();
+        return (own.sourceEnabled() || own.priority() > 0)
+                && own.waitsAlone()
+                && own.sourceTimeout().compareTo(COMMIT_PATIENCE) > 0
+                && acknowledging < own.waitForReplicas();
+    }
+
+    static Check refused(Refusal refusal, PrimaryFailure failure, RecoveryPolicy policy) {
+        String reason = refusal.reasons().get(0);
+        List<CandidateVerdict> verdicts = refusal.verdicts();
+        // A replica could be promoted, if it were not for what would be lost.
+        if (verdicts.stream().anyMatch(CandidateVerdict::isChosen)) {
+            return policy.constraints().refusesKnownLoss()
+                    ? Check.fail(
+                            Gate.SUCCESSOR,
+                            reason,
+                            "FailMasterPromotionOnKnownLoss",
+                            "bring " + failure.failed() + " back; or let it be lost: quorate-client policy "
+                                    + failure.topology().name() + " set refuseKnownLoss=false")
+                    : Check.fail(Gate.SUCCESSOR, reason, "", "");
+        }
+        if (failure.designated().isEmpty() && verdicts.stream().anyMatch(CandidateVerdict::lacksOnlyPrivileges)) {
+            return Check.notReached(Gate.SUCCESSOR, "only missing privileges prevent a promotion");
+        }
+        return Check.fail(
+                Gate.SUCCESSOR,
+                reason + against(verdicts),
+                "",
+                verdicts.isEmpty()
+                        ? "let a replica answer and replicate"
+                        : "lift what speaks against one of the replicas");
+    }
+
+    /** What speaks against each, where they are few enough to be read; else against the first. */
+    private static String against(List<CandidateVerdict> verdicts) {
+        List<String> each = verdicts.stream()
+                .limit(verdicts.size() <= 3 ? 3 : 1)
+                .map(verdict -> verdict.key() + ": " + String.join(", ", verdict.reasons()))
+                .toList();
+        String more = verdicts.size() > 3 ? "; and " + Amount.of(verdicts.size() - 1, "other") : "";
+        return each.isEmpty() ? "" : " (" + String.join("; ", each) + more + ")";
+    }
+}

@@ -1,0 +1,237 @@
+package io.quorate.app;
+
+import static io.quorate.app.FailoverFixture.waiting;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import io.quorate.model.PromotionRule;
+import io.quorate.model.RecoveryRecord;
+import io.quorate.sandbox.Lossless;
+import io.quorate.sandbox.ReplicaSpec;
+import io.quorate.sandbox.SandboxServer;
+import io.quorate.sandbox.SandboxTopology;
+import io.quorate.sandbox.ServerDistribution;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+/** Filters, errant GTIDs, binlog formats and grants on real servers: readiness predicts, and the rows survive. */
+class CompleteDataIT {
+
+    private static final Duration SOON = Duration.ofSeconds(60);
+    private static final Map<String, ?> SETTINGS = Map.of("InstancePollSeconds", 1, "VerifyReplicationFilters", true);
+
+    @Test
+    void aFilteredReplicaIsPassedOverEvenAfterItsFilterIsRemoved() {
+        try (FailoverFixture fixture = twoReplicas(ServerDistribution.MYSQL_8_0)) {
+            SandboxServer filtered = fixture.server("replica1");
+            SandboxServer complete = fixture.server("replica2");
+            fixture.rule("replica1", PromotionRule.PREFER);
+            fixture.load().stop();
+            fixture.primary().execute("CREATE TABLE app.ledger (id INT PRIMARY KEY)");
+            fixture.servers().awaitCaughtUp(SOON);
+            ignoreTables(filtered, "app.ledger");
+            try {
+                for (int id = 0; id < 50; id++) {
+                    fixture.primary().execute("INSERT INTO app.ledger VALUES (" + id + ")");
+                }
+                fixture.servers().awaitCaughtUp(SOON);
+                assertNamed(fixture, complete);
+                waiting("the filtered replica is tagged")
+                        .until(() ->
+                                fixture.member(filtered).annotations().tags().containsKey("incomplete-data"));
+            } finally {
+                ignoreTables(filtered, "");
+            }
+            assertNamed(fixture, complete);
+
+            failOverTo(fixture, complete).isFollowedByAll();
+
+            assertThat(complete.queryOne("SELECT COUNT(*) FROM app.ledger")).contains("50");
+            assertThat(filtered.queryOne("SELECT COUNT(*) FROM app.ledger")).contains("0");
+        }
+    }
+
+    @Test
+    void errantGtidsOnEveryReplicaOnlyCauseAWarning() {
+        try (FailoverFixture fixture = twoReplicas(ServerDistribution.MYSQL_8_0)) {
+            fixture.servers().replicas().forEach(CompleteDataIT::flushPrivileges);
+            SandboxServer successor = firstByName(fixture);
+            assertNamed(fixture, successor);
+            assertThat(readiness(fixture).findValuesAsText("kind")).contains("last_resort");
+
+            failOverTo(fixture, successor);
+
+            successor.execute("CREATE TABLE app.ledger (id INT PRIMARY KEY)");
+            for (SandboxServer replica : fixture.servers().replicas()) {
+                waiting(replica + " has the new table")
+                        .until(() -> replica.queryOne("SHOW TABLES IN app LIKE 'ledger'")
+                                .isPresent());
+            }
+        }
+    }
+
+    @Test
+    void rowsThatOnlyAnErrantReplicaAcknowledgedSurvive() {
+        try (FailoverFixture fixture = FailoverFixture.start(
+                ServerDistribution.MYSQL_9,
+                builder -> builder.with(Lossless.options(ServerDistribution.MYSQL_9))
+                        .replicas(2),
+                SETTINGS)) {
+            SandboxServer clean = fixture.server("replica2");
+            Lossless.await(fixture.primary(), true);
+            flushPrivileges(fixture.server("replica1"));
+            assertNamed(fixture, clean);
+            String maxLoss = readiness(fixture).path("maxLoss").asText();
+            FailoverFixture.stopReceiving(clean);
+            fixture.awaitRows(30);
+            fixture.load().stop();
+
+            failOverTo(fixture, clean)
+                    .hasRowsUpTo(fixture.load().acknowledged())
+                    .isFollowedByAll();
+
+            assertThat(maxLoss).isEqualTo("none");
+            assertThat(clean.queryColumn("SHOW STATUS LIKE 'Rpl_semi_sync_source_status'", "Value"))
+                    .contains("ON");
+        }
+    }
+
+    /** Without strict mode, MariaDB's default, local transactions share sequence numbers with the primary's. */
+    @ParameterizedTest
+    @CsvSource({"1", "60"})
+    void rowsThatOnlyAnErrantMariaDbReplicaReceivedSurvive(int errantTransactions) {
+        try (FailoverFixture fixture = FailoverFixture.start(
+                ServerDistribution.MARIADB_10_11,
+                builder -> builder.with("gtid-strict-mode=OFF").replicas(2),
+                SETTINGS)) {
+            SandboxServer errant = fixture.server("replica1");
+            fixture.rule("replica2", PromotionRule.PREFER);
+            fixture.load().stop();
+            fixture.primary().execute("CREATE TABLE app.ledger (id INT PRIMARY KEY)");
+            fixture.servers().awaitCaughtUp(SOON);
+            FailoverFixture.stopReceiving(fixture.server("replica2"));
+            for (int i = 0; i < errantTransactions; i++) {
+                errant.execute("FLUSH PRIVILEGES");
+            }
+            for (int id = 0; id < 30; id++) {
+                fixture.primary().execute("INSERT INTO app.ledger VALUES (" + id + ")");
+            }
+            waiting("the rows arrive")
+                    .untilAsserted(() -> assertThat(errant.queryOne("SELECT COUNT(*) FROM app.ledger"))
+                            .contains("30"));
+
+            fixture.primary().kill();
+
+            SandboxServer promoted =
+                    fixture.aftermathOf(fixture.awaitRecovery()).promoted();
+            assertThat(promoted.queryOne("SELECT COUNT(*) FROM app.ledger")).contains("30");
+        }
+    }
+
+    @Test
+    void theOnlyCandidateIsPromotedDespiteItsBinlogFormat() {
+        try (FailoverFixture fixture = FailoverFixture.start(
+                ServerDistribution.MYSQL_8_0,
+                builder -> builder.with("binlog-format=MIXED")
+                        .replica(ReplicaSpec.named("row").with("binlog-format=ROW"))
+                        .replica(ReplicaSpec.named("mixed")),
+                SETTINGS)) {
+            fixture.rule("row", PromotionRule.PREFER);
+            fixture.rule("mixed", PromotionRule.MUST_NOT);
+            assertNamed(fixture, fixture.server("row"));
+
+            failOverTo(fixture, fixture.server("row")).isFollowedByAll();
+
+            assertThat(fixture.server("row").queryOne("SELECT @@binlog_format")).contains("ROW");
+            assertThat(fixture.server("mixed").queryOne("SELECT @@binlog_format"))
+                    .contains("MIXED");
+        }
+    }
+
+    @Test
+    void withoutReadOnlyAdminTheFailoverIsRefusedBeforeAnyChange() {
+        try (FailoverFixture fixture = twoReplicas(ServerDistribution.MARIADB_10_11)) {
+            List<SandboxServer> replicas = fixture.servers().replicas();
+            replicas.forEach(replica -> exchangePrivilege(replica, "READ_ONLY ADMIN", "SUPER"));
+            try {
+                fixture.awaitRounds(3);
+                assertThat(readiness(fixture).path("state").asText()).isEqualTo("not_ready");
+                assertThat(readiness(fixture).path("obstacle").asText()).isEqualTo("privileges");
+
+                fixture.primary().kill();
+
+                RecoveryRecord recovery = fixture.awaitRecovery();
+                assertThat(recovery.successor()).isEmpty();
+                assertThat(recovery.result().orElseThrow().participants()).isEmpty();
+                fixture.assertReplicasUntouched();
+            } finally {
+                replicas.forEach(replica -> exchangePrivilege(replica, "SUPER", "READ_ONLY ADMIN"));
+            }
+        }
+    }
+
+    private static FailoverFixture twoReplicas(ServerDistribution distribution) {
+        return FailoverFixture.start(distribution, builder -> builder.replicas(2), SETTINGS);
+    }
+
+    private static SandboxServer firstByName(FailoverFixture fixture) {
+        SandboxTopology servers = fixture.servers();
+        return fixture.server(servers.replicas().stream()
+                .map(SandboxServer::key)
+                .sorted()
+                .toList()
+                .get(0));
+    }
+
+    /** Readiness and get-candidate-replica both name this server. */
+    private static void assertNamed(FailoverFixture fixture, SandboxServer successor) {
+        fixture.awaitRounds(2);
+        SandboxServer primary = fixture.primary();
+        waiting("readiness and get-candidate-replica name " + successor)
+                .atMost(Duration.ofSeconds(30))
+                .untilAsserted(() -> {
+                    JsonNode summary = readiness(fixture);
+                    assertThat(summary.path("state").asText()).as("%s", summary).isEqualTo("ready");
+                    assertThat(summary.path("successor").asText())
+                            .isEqualTo(successor.key().toString());
+                    JsonNode candidate = fixture.operator()
+                            .read("get-candidate-replica/" + primary.key().host() + "/" + primary.port());
+                    assertThat(candidate.at("/Details/Port").asInt()).isEqualTo(successor.port());
+                });
+    }
+
+    private static Aftermath failOverTo(FailoverFixture fixture, SandboxServer successor) {
+        fixture.primary().kill();
+        RecoveryRecord recovery = fixture.awaitRecovery();
+        assertThat(recovery.successor()).as("%s", fixture.steps(recovery)).contains(successor.key());
+        return fixture.aftermathOf(recovery);
+    }
+
+    private static JsonNode readiness(FailoverFixture fixture) {
+        return fixture.operator()
+                .read("v2/clusters/" + fixture.primary().key() + "/readiness")
+                .path("summary");
+    }
+
+    private static void flushPrivileges(SandboxServer replica) {
+        replica.execute("SET GLOBAL super_read_only = OFF", "FLUSH PRIVILEGES");
+    }
+
+    private static void ignoreTables(SandboxServer replica, String tables) {
+        replica.execute(
+                "STOP REPLICA SQL_THREAD",
+                "CHANGE REPLICATION FILTER REPLICATE_IGNORE_TABLE = (" + tables + ")",
+                "START REPLICA SQL_THREAD");
+    }
+
+    private static void exchangePrivilege(SandboxServer server, String revoked, String granted) {
+        server.execute(
+                "SET sql_log_bin = 0",
+                "GRANT " + granted + " ON *.* TO quorate@'%'",
+                "REVOKE " + revoked + " ON *.* FROM quorate@'%'");
+    }
+}
