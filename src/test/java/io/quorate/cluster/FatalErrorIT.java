@@ -1,0 +1,67 @@
+package io.quorate.cluster;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.quorate.app.Main;
+import java.io.IOException;
+import java.io.OutputStream;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
+
+/** The exit status of a node that runs without {@code -XX:+ExitOnOutOfMemoryError}. */
+class FatalErrorIT {
+
+    /** A node that reports an error as uncaught in the thread whose name arrives on standard input. */
+    static final class FailingNode {
+        private FailingNode() {}
+
+        public static void main(String[] arguments) throws IOException {
+            new Thread(() -> Main.main(arguments)).start();
+            String name = new String(System.in.readAllBytes(), StandardCharsets.UTF_8);
+            Thread victim = Thread.getAllStackTraces().keySet().stream()
+                    .filter(thread -> thread.getName().startsWith(name))
+                    .findFirst()
+                    .orElseThrow();
+            victim.getUncaughtExceptionHandler().uncaughtException(victim, new OutOfMemoryError("injected"));
+        }
+    }
+
+    @Test
+    void onlyARequestedStopExitsWithZero() throws IOException {
+        String classPath = Stream.of(System.getProperty("java.class.path").split(":"))
+                .map(entry -> Path.of(entry).toAbsolutePath().toString())
+                .collect(Collectors.joining(":"));
+        NodeOptions options = new NodeOptions(
+                List.of(
+                        NodeOptions.java().get(0),
+                        "-XX:+UseSerialGC",
+                        "-XX:TieredStopAtLevel=1",
+                        "-cp",
+                        classPath,
+                        FailingNode.class.getName()),
+                Map.of("RaftEnabled", "false"));
+        try (Network network = new LoopbackNetwork(1);
+                NodeGroup group = NodeGroup.of(network, options)) {
+            ClusterNode node = group.node(0);
+            for (String thread : List.of("quorate-akka.actor.default-dispatcher", "main")) {
+                node.start();
+                group.leader();
+                try (OutputStream in = node.process().getOutputStream()) {
+                    in.write(thread.getBytes(StandardCharsets.UTF_8));
+                }
+                assertThat(node.awaitEnd()).as("after an error in %s", thread).isNotZero();
+            }
+
+            node.start();
+            group.leader();
+            // Process.destroy() would also close standard input.
+            node.process().toHandle().destroy();
+            assertThat(node.awaitEnd()).isZero();
+        }
+    }
+}

@@ -1,0 +1,142 @@
+package io.quorate.cluster;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import java.util.UUID;
+import java.util.function.Consumer;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
+
+/** Upgrades from the build of the last release that {@code quorate.previous} names. */
+@Tag("long")
+@EnabledIfSystemProperty(named = "quorate.previous", matches = ".+", disabledReason = "run bin/test-upgrade")
+class RollingUpgradeIT {
+
+    /** In each node's working directory; selects the build. */
+    private static final String ARGUMENTS = "jvm.args";
+
+    private static NodeOptions options() {
+        return new NodeOptions(
+                List.of(
+                        NodeOptions.java().get(0),
+                        "-XX:+UseSerialGC",
+                        "-Xmn24m",
+                        "-XX:TieredStopAtLevel=1",
+                        "@" + ARGUMENTS,
+                        "io.quorate.app.Main"),
+                Map.of());
+    }
+
+    private static void startPrevious(ClusterNode node) {
+        Path target = Path.of(System.getProperty("quorate.previous"), "target");
+        try (Stream<Path> libraries = Files.list(target.resolve("lib"))) {
+            start(node, "-Xmx768m", Stream.concat(Stream.of(target.resolve("quorate.jar")), libraries));
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+    }
+
+    private static void startCurrent(ClusterNode node) {
+        start(
+                node,
+                "-Xmx256m",
+                Stream.of(System.getProperty("java.class.path").split(":")).map(Path::of));
+    }
+
+    private static void start(ClusterNode node, String heap, Stream<Path> classPath) {
+        String joined = classPath.map(path -> path.toAbsolutePath().toString()).collect(Collectors.joining(":"));
+        try {
+            Files.writeString(node.data().resolveSibling(ARGUMENTS), heap + " -cp \"" + joined + "\"");
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+        node.start();
+    }
+
+    @Test
+    void threeNodesAreUpgradedOneByOneUnderWrites() {
+        try (Network network = new LoopbackNetwork(3);
+                NodeGroup group = NodeGroup.of(
+                        network, options().with("RaftSnapshotEntries", "100").with("RaftKeepEntries", "10"))) {
+            LargeWrites writes = new LargeWrites(group);
+            group.nodes().forEach(RollingUpgradeIT::startPrevious);
+            try (Trial trial = Trial.begin(group, "rolling-upgrade")) {
+                assertThat(writes.put(group.leader(), "before0", LargeWrites.VALUE)
+                                .status())
+                        .isEqualTo(200);
+                restart(group, trial, 0, RollingUpgradeIT::startCurrent);
+                // Until the last node is upgraded, the release reads what this build stores and sends.
+                writes.snapshot(group.node(0));
+                restart(group, trial, 0, RollingUpgradeIT::startPrevious);
+                restart(group, trial, 0, RollingUpgradeIT::startCurrent);
+                restart(group, trial, 1, RollingUpgradeIT::startCurrent);
+                restart(group, trial, 2, RollingUpgradeIT::startPrevious);
+                assertThat(usesFormat2(writes)).isFalse();
+
+                restart(group, trial, 2, RollingUpgradeIT::startCurrent);
+                group.await("format 2 is active", () -> usesFormat2(writes));
+                trial.awaitProgress();
+                trial.judge();
+            }
+            group.nodes().forEach(node -> writes.assertHolds(node, "before", 1));
+
+            writes.snapshot(group.node(2));
+            group.node(2).terminate();
+            startPrevious(group.node(2));
+            assertThat(group.node(2).awaitEnd())
+                    .as("the release refuses format 2")
+                    .isEqualTo(1);
+        }
+    }
+
+    @Test
+    void aStoreThatTheReleaseFilledBeyondTheQuotaOpens() {
+        try (Network network = new LoopbackNetwork(1);
+                NodeGroup group = NodeGroup.of(network, options())) {
+            LargeWrites writes = new LargeWrites(group);
+            ClusterNode node = group.node(0);
+            startPrevious(node);
+            for (int i = 0; i < 114; i++) {
+                assertThat(writes.put(node, "large" + i, LargeWrites.VALUE).status())
+                        .isEqualTo(200);
+            }
+            node.kill();
+
+            startCurrent(node);
+            group.awaitHealthy();
+
+            writes.assertHolds(node, "large", 114);
+            assertThat(writes.put(node, "more", "").status()).isEqualTo(507);
+            assertThat(writes.send(node, "DELETE", "/hraftd/key/large0", "", "").status())
+                    .isEqualTo(200);
+            writes.snapshot(node);
+        }
+    }
+
+    private static void restart(NodeGroup group, Trial trial, int number, Consumer<ClusterNode> start) {
+        ClusterNode node = group.node(number);
+        node.terminate();
+        trial.awaitProgress();
+        start.accept(node);
+        group.awaitHealthy();
+        new LargeWrites(group).assertHolds(node, "before", 1);
+        trial.awaitProgress();
+    }
+
+    /** Only format 2 detects a reused request ID. */
+    private static boolean usesFormat2(LargeWrites writes) {
+        String id = UUID.randomUUID().toString();
+        ClusterNode node = writes.group().node(0);
+        assertThat(writes.putWithId(node, "first", id)).isEqualTo(200);
+        return writes.putWithId(node, "second", id) == 409;
+    }
+}

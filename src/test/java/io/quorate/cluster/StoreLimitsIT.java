@@ -1,0 +1,238 @@
+package io.quorate.cluster;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.quorate.sandbox.SandboxServer;
+import io.quorate.sandbox.SandboxTopology;
+import io.quorate.sandbox.ServerDistribution;
+import io.quorate.sandbox.TestServers;
+import java.net.InetSocketAddress;
+import java.net.URI;
+import java.net.http.HttpClient;
+import java.net.http.HttpRequest;
+import java.net.http.HttpResponse;
+import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.Test;
+
+/** Nodes with a heap of 256 MB and the default limits. */
+class StoreLimitsIT {
+
+    private static final String PUBLISHED = "mysql/master/shop";
+
+    private static NodeOptions smallHeap() {
+        List<String> program = new ArrayList<>(NodeOptions.classes().program());
+        program.replaceAll(word -> word.startsWith("-Xmx") ? "-Xmx256m" : word);
+        return new NodeOptions(program, Map.of()).withJvm("-Xmn24m").withJvm("-XX:+ExitOnOutOfMemoryError");
+    }
+
+    private static NodeOptions watching(SandboxTopology servers) {
+        return smallHeap()
+                .with("MySQLTopologyUser", NodeFile.text("quorate"))
+                .with("MySQLTopologyPassword", NodeFile.text("quorate"))
+                .with("MySQLHostnameResolveMethod", NodeFile.text("none"))
+                .with("DetectClusterAliasQuery", NodeFile.text("SELECT 'shop'"))
+                .with(
+                        "DiscoverySeeds",
+                        NodeFile.list(servers.servers().stream()
+                                .map(server -> server.key().toString())
+                                .toList()))
+                .with("RecoverMasterClusterFilters", NodeFile.list(List.of("*")));
+    }
+
+    @Test
+    void threeNodesRefuseExcessRestartAndFailOverWithAFullStore() throws Exception {
+        try (SandboxTopology servers = TestServers.topology(ServerDistribution.MYSQL_8_0)
+                        .replicas(1)
+                        .start();
+                Network network = new LoopbackNetwork(3);
+                NodeGroup group = NodeGroup.of(network, watching(servers))) {
+            group.start();
+            LargeWrites writes = new LargeWrites(group);
+            awaitPublished(group, servers.primary());
+            refusesAnOverlongPolicyName(group);
+            refusesOversizedWrites(writes, group.aFollower());
+            refusesAReusedRequestId(writes, group.aFollower());
+
+            // The absent node later needs a snapshot of the full store.
+            ClusterNode absent = group.aFollower();
+            absent.kill();
+            int stored = writes.fill(group.leader(), "large", LargeWrites.VALUE);
+            assertThat(stored).isBetween(60, 67);
+            overwrite(writes, group.leader(), 10);
+            fillMetadata(writes, group.leader());
+            absent.start();
+            writes.assertHolds(absent, "large", 1);
+            writes.fill(absent, "medium", "x".repeat(10_000));
+            writes.fill(absent, "small", "");
+
+            assertThat(group.nodes()).allMatch(ClusterNode::isRunning);
+            group.nodes().forEach(ClusterNode::kill);
+            group.start();
+            for (ClusterNode node : group.nodes()) {
+                writes.assertHolds(node, "large", node.equals(absent) ? stored : 1);
+                assertThat(writes.put(node, "more", "x".repeat(100)).status()).isEqualTo(507);
+                assertThat(writes.putWithId(node, "first", "reused")).isEqualTo(200);
+            }
+
+            failsOver(group, servers);
+            assertThat(writes.send(absent, "DELETE", "/hraftd/key/large0", "", "")
+                            .status())
+                    .isEqualTo(200);
+            assertThat(writes.put(absent, "more", "x".repeat(100)).status()).isEqualTo(200);
+            assertThat(group.nodes()).allMatch(ClusterNode::isRunning);
+        }
+    }
+
+    @Test
+    void aNodeWithoutRaftHasTheSameLimitsAndRestarts() {
+        try (Network network = new LoopbackNetwork(1);
+                NodeGroup group = NodeGroup.of(network, smallHeap().with("RaftEnabled", "false"))) {
+            ClusterNode node = group.node(0);
+            LargeWrites writes = new LargeWrites(group);
+            node.start();
+            refusesOversizedWrites(writes, node);
+            refusesAReusedRequestId(writes, node);
+            int stored = writes.fill(node, "large", LargeWrites.VALUE);
+            overwrite(writes, node, 10);
+
+            node.kill();
+            node.start();
+
+            writes.assertHolds(node, "large", stored);
+            assertThat(writes.put(node, "more", LargeWrites.VALUE).status()).isEqualTo(507);
+            refusesAReusedRequestId(writes, node);
+        }
+    }
+
+    /** In UTF-16 the name passes the JSON parser's limit, which then counts characters. */
+    private static void refusesAnOverlongPolicyName(NodeGroup group) throws Exception {
+        String path = "/api/v2/clusters/shop/policy";
+        group.await(
+                "the cluster has an ID",
+                () -> group.leader()
+                        .ask("PATCH", path, "Content-Type: application/json\r\n", "{\"settings\":{}}")
+                        .filter(PlainHttp.Answer::isOk)
+                        .isPresent());
+        InetSocketAddress leader = group.leader().http();
+        HttpRequest request = HttpRequest.newBuilder(
+                        URI.create("http://" + leader.getHostString() + ":" + leader.getPort() + path))
+                .version(HttpClient.Version.HTTP_1_1)
+                .header("Content-Type", "application/json")
+                .method(
+                        "PATCH",
+                        HttpRequest.BodyPublishers.ofString(
+                                "{\"settings\":{\"" + "漢".repeat(20_000) + "\":null}}", StandardCharsets.UTF_16BE))
+                .build();
+
+        assertThat(HttpClient.newHttpClient()
+                        .send(request, HttpResponse.BodyHandlers.discarding())
+                        .statusCode())
+                .isEqualTo(400);
+    }
+
+    private static void refusesOversizedWrites(LargeWrites writes, ClusterNode node) {
+        assertThat(writes.send(
+                                node,
+                                "POST",
+                                "/hraftd/key?ifValue=" + "v".repeat(15_000),
+                                "X-Request-Id: many\r\n",
+                                keys(20_000, ""))
+                        .status())
+                .isEqualTo(413);
+        assertThat(writes.send(node, "POST", "/hraftd/key", "", keys(50_001, ""))
+                        .status())
+                .isEqualTo(400);
+        assertThat(writes.send(node, "POST", "/hraftd/key", "", keys(3, LargeWrites.VALUE))
+                        .status())
+                .isEqualTo(400);
+        assertThat(writes.put(node, "k".repeat(513), "").status()).isEqualTo(400);
+        assertThat(writes.put(node, "k", "v".repeat(512 * 1024 + 1)).status()).isEqualTo(400);
+        assertThat(writes.send(node, "GET", "/api/ack-all-recoveries?comment=" + "c".repeat(4_097), "", "")
+                        .status())
+                .isEqualTo(400);
+    }
+
+    private static String keys(int count, String value) {
+        return IntStream.range(0, count)
+                .mapToObj(i -> "\"k" + i + "\":\"" + value + "\"")
+                .collect(Collectors.joining(",", "{", "}"));
+    }
+
+    private static void refusesAReusedRequestId(LargeWrites writes, ClusterNode node) {
+        assertThat(writes.putWithId(node, "first", "reused")).isEqualTo(200);
+        assertThat(writes.putWithId(node, "second", "reused")).isEqualTo(409);
+        assertThat(writes.putWithId(node, "first", "reused")).isEqualTo(200);
+        assertThat(new Keys(writes.group()).read(node, "second")).isEqualTo("absent");
+    }
+
+    private static void overwrite(LargeWrites writes, ClusterNode node, int times) {
+        IntStream.range(0, times)
+                .parallel()
+                .forEach(i -> assertThat(
+                                writes.put(node, "large" + i, LargeWrites.VALUE).status())
+                        .isEqualTo(200));
+    }
+
+    private static void fillMetadata(LargeWrites writes, ClusterNode node) {
+        int number = 0;
+        for (int length : List.of(15_000, 1_000, 1)) {
+            PlainHttp.Answer answer;
+            do {
+                // The euro sign makes every character of the value count as two bytes.
+                answer = writes.send(
+                        node,
+                        "GET",
+                        "/api/host-attribute/filler/a" + number++ + "/%E2%82%AC" + "x".repeat(length),
+                        "",
+                        "");
+            } while (answer.isOk() && number < 1_000);
+            assertThat(answer.status()).as(answer.body()).isEqualTo(507);
+        }
+        assertThat(writes.send(
+                                node,
+                                "PUT",
+                                "/api/v2/hosts/filler/attributes/more",
+                                "Content-Type: application/json\r\n",
+                                "{\"value\":\"" + "x".repeat(1_000) + "\"}")
+                        .body())
+                .contains("store-full");
+    }
+
+    private static void failsOver(NodeGroup group, SandboxTopology servers) {
+        SandboxServer replica = servers.replicas().get(0);
+        group.await(
+                "every node sees the replica below the primary",
+                () -> group.nodes().stream()
+                        .allMatch(node -> node.get("/api/v2/fleet")
+                                .filter(answer -> answer.body().contains("\"isReplicating\":true")
+                                        && answer.body().contains("\"isReadOnly\":false"))
+                                .isPresent()));
+
+        servers.primary().kill();
+
+        awaitPublished(group, replica);
+        group.await(
+                "the replica is writable",
+                () -> replica.queryOne("SELECT @@read_only").equals(Optional.of("0")));
+        group.await(
+                "the recovery is recorded",
+                () -> group.leader()
+                        .get("/api/audit-recovery")
+                        .filter(answer -> answer.body().contains("\"IsSuccessful\":true"))
+                        .isPresent());
+    }
+
+    private static void awaitPublished(NodeGroup group, SandboxServer primary) {
+        group.await(
+                primary + " is published",
+                () -> new Keys(group)
+                        .read(group.leader(), PUBLISHED)
+                        .equals(primary.key().toString()));
+    }
+}
