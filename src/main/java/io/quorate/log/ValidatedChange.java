@@ -4,10 +4,12 @@ import io.quorate.log.ChangeRejected.Reason;
 import io.quorate.raft.actor.RaftNode;
 import io.quorate.raft.core.log.Bytes;
 import io.quorate.statemachine.Change;
+import io.quorate.statemachine.ClusterChange;
 import io.quorate.statemachine.ClusterState;
 import io.quorate.statemachine.KeyValueChange;
 import io.quorate.statemachine.RecoveryChange;
 import io.quorate.statemachine.StateCodec;
+import java.nio.charset.StandardCharsets;
 
 /**
  * A change that was encoded, decoded and applied on trial, so that committing it cannot stop the nodes.
@@ -76,6 +78,10 @@ record ValidatedChange(Change change, Bytes encoded) {
         }
         byte[] snapshot = StateCodec.encode(change.applyTo(ClusterState.EMPTY).state());
         int longest = Math.max(StateCodec.longestName(encoded), StateCodec.longestName(snapshot));
+        if (change instanceof ClusterChange.Follow follow) {
+            // Has no effect on the empty state.
+            longest = Math.max(longest, follow.to().getBytes(StandardCharsets.UTF_8).length);
+        }
         if (longest > StateCodec.LONGEST_NAME_BYTES) {
             throw new ChangeRejected(
                     Reason.INVALID,

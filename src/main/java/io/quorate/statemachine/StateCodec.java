@@ -178,13 +178,19 @@ public final class StateCodec {
         }
     }
 
-    /** The length in UTF-8 of the longest field name or map key in a CBOR document. */
+    /**
+     * The length in UTF-8 of the longest field name or map key in a CBOR document. Host names count too, with room for a port,
+     * since a later change may use any server as a map key.
+     */
     public static int longestName(byte[] encoded) {
         int longest = 0;
         try (JsonParser in = MAPPER.createParser(encoded)) {
             for (JsonToken token = in.nextToken(); token != null; token = in.nextToken()) {
                 if (token == JsonToken.FIELD_NAME) {
                     longest = Math.max(longest, in.currentName().getBytes(StandardCharsets.UTF_8).length);
+                } else if (token == JsonToken.VALUE_STRING && "host".equals(in.currentName())) {
+                    longest = Math.max(
+                            longest, (Integer.MIN_VALUE + " " + in.getText()).getBytes(StandardCharsets.UTF_8).length);
                 }
             }
         } catch (IOException e) {
