@@ -2,17 +2,23 @@ package io.quorate.app;
 
 import akka.actor.typed.ActorSystem;
 import io.quorate.log.ReplicatedLog;
+import io.quorate.model.Downtime;
 import io.quorate.model.InstanceKey;
 import io.quorate.model.Member;
+import io.quorate.model.ServerStatus;
 import io.quorate.readmodel.ClusterView;
 import io.quorate.readmodel.ReadModel;
+import io.quorate.statemachine.Change;
 import io.quorate.statemachine.ClusterBook;
 import io.quorate.statemachine.ClusterChange;
 import io.quorate.statemachine.ClusterState;
+import io.quorate.statemachine.NoteChange;
+import io.quorate.statemachine.ServerStatuses;
 import io.quorate.supervision.Lineage;
 import java.security.SecureRandom;
 import java.time.Duration;
 import java.time.InstantSource;
+import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashSet;
 import java.util.List;
@@ -57,17 +63,33 @@ final class ClusterRecognition {
                 .map(r -> r.failure().key())
                 .collect(Collectors.toSet());
         List<ClusterView> clusters = List.copyOf(readModel.view().clusters());
-        List<ClusterChange> changes = lineage.changes(
-                clusters.stream().map(ClusterRecognition::seen).toList(),
+        ServerStatuses statuses = state.recoveries().servers();
+        List<Change> changes = new ArrayList<>(lineage.changes(
+                clusters.stream().map(cluster -> seen(cluster, statuses)).toList(),
                 state.clusters(),
                 state.fleet().known(),
                 busy,
-                clock.instant());
+                clock.instant()));
+        changes.addAll(endedDowntimes(clusters, statuses));
         proposed = CompletableFuture.allOf(changes.stream().map(this::propose).toArray(CompletableFuture[]::new));
         clusters.forEach(this::tellDispute);
     }
 
-    private CompletableFuture<Void> propose(ClusterChange change) {
+    /** A server that a recovery downtimed has become the recorded, writable primary: the downtime would block its failover. */
+    private List<Change> endedDowntimes(List<ClusterView> clusters, ServerStatuses statuses) {
+        return clusters.stream()
+                .filter(cluster -> cluster.id().isPresent() && head(cluster, statuses) == Lineage.Head.WRITABLE)
+                .flatMap(cluster -> cluster.topology().primary().stream())
+                .filter(primary -> statuses.of(primary.key())
+                        .filter(status -> status.primary().equals(status.key()))
+                        .isPresent())
+                .flatMap(primary -> primary.annotations().ownDowntimeAt(clock.instant()).stream())
+                .filter(Downtime::isLostInRecovery)
+                .<Change>map(downtime -> new NoteChange.EndDowntime(downtime.key()))
+                .toList();
+    }
+
+    private CompletableFuture<Void> propose(Change change) {
         if (change instanceof ClusterChange.Follow follow) {
             LOG.info("The cluster {} has another head, and is {} now", follow.from(), follow.to());
         }
@@ -91,7 +113,7 @@ final class ClusterRecognition {
         }
     }
 
-    private static Lineage.Seen seen(ClusterView cluster) {
+    private static Lineage.Seen seen(ClusterView cluster, ServerStatuses statuses) {
         Set<InstanceKey> members = new HashSet<>();
         Set<InstanceKey> answering = new HashSet<>();
         for (Member member : cluster.topology().members()) {
@@ -104,13 +126,23 @@ final class ClusterRecognition {
                 cluster.name(),
                 cluster.alias(),
                 cluster.aliasDispute().map(dispute -> dispute.alias()).orElse(cluster.alias()),
-                head(cluster),
+                head(cluster, statuses),
                 members,
-                answering);
+                answering,
+                InstanceKey.parse(cluster.name())
+                        .flatMap(statuses::of)
+                        .filter(status -> status.state() == ServerStatus.State.RELEASED
+                                && !status.primary().equals(status.key()))
+                        .isPresent());
     }
 
-    private static Lineage.Head head(ClusterView cluster) {
-        return cluster.topology().heads().stream()
+    private static Lineage.Head head(ClusterView cluster, ServerStatuses statuses) {
+        List<Member> heads = cluster.topology().heads();
+        if (!heads.isEmpty() && heads.stream().map(Member::key).allMatch(statuses::isFenced)) {
+            return Lineage.Head.FENCED;
+        }
+        return heads.stream()
+                .filter(member -> !statuses.isFenced(member.key()))
                 .filter(Member::isLastCheckValid)
                 .flatMap(member -> member.instance().stream())
                 .map(instance -> instance.isReadOnly() ? Lineage.Head.READ_ONLY : Lineage.Head.WRITABLE)

@@ -56,6 +56,7 @@ import io.quorate.supervision.RejoinWatch;
 import io.quorate.supervision.ReturnWatch;
 import io.quorate.supervision.Supervisor;
 import io.quorate.supervision.Supervisors;
+import io.quorate.supervision.WritableReplicaRepair;
 import java.time.Duration;
 import java.time.InstantSource;
 import java.util.Optional;
@@ -276,8 +277,11 @@ final class Watch {
         ReturnWatch returning = new ReturnWatch(surroundings, awaited, keys -> fleet.tell(new Fleet.Await(keys)));
         RejoinWatch rejoining =
                 new RejoinWatch(surroundings, key -> readModel.view().member(key), this::operate, awaited);
+        WritableReplicaRepair repair = new WritableReplicaRepair(
+                surroundings, key -> readModel.view().clusterOf(key).map(ClusterView::topology), this::operate);
         return seen -> {
             returning.look(seen);
+            repair.look(seen);
             rejoining.look(seen);
         };
     }

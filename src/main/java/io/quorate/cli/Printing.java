@@ -123,6 +123,12 @@ final class Printing {
                                         ? " leads"
                                         : member.path("voter").asBoolean() ? "" : " learns"));
             case "sql" -> TransactionText.lines(value);
+            case "fences" ->
+                each(
+                        value.path("items"),
+                        fence -> fence.path("instance").asText()
+                                + (fence.path("isConfirmed").asBoolean() ? " confirmed" : " pending") + " primary="
+                                + fence.path("primary").asText());
             case "quarantined" ->
                 each(
                         value.path("items"),

@@ -18,6 +18,7 @@ final class ApiRoutes {
         new ClusterRoutes(lookup, rendering, proposals, settings).addTo(table);
         new AnalysisRoutes(ports, lookup, rendering).addTo(table);
         new DowntimeRoutes(ports, lookup, proposals).addTo(table);
+        new FenceRoutes(ports, lookup, proposals).addTo(table);
         new TagRoutes(ports, lookup, proposals).addTo(table);
         new NameRoutes(ports, lookup, proposals).addTo(table);
         OperationEndpoints operations = new OperationEndpoints(table, ports, lookup, rendering);

@@ -157,7 +157,7 @@ final class ClusterRoutes {
 
     private Answer primary(ApiRequest request) {
         ClusterView cluster = lookup.cluster(request);
-        return Heads.first(cluster)
+        return Heads.current(cluster, lookup.view().state().recoveries().servers())
                 .map(head -> rendering.instance(cluster, head))
                 .orElseThrow(
                         () -> new BadRequest("No masters found: no head of " + cluster.name() + " was ever reached"));

@@ -3,6 +3,7 @@ package io.quorate.http;
 import io.quorate.model.InstanceKey;
 import io.quorate.model.Member;
 import io.quorate.readmodel.ClusterView;
+import io.quorate.statemachine.ServerStatuses;
 import java.util.List;
 import java.util.Optional;
 
@@ -20,6 +21,15 @@ final class Heads {
 
     static Optional<Member> first(ClusterView cluster) {
         return probed(cluster).stream().findFirst();
+    }
+
+    /** The primary. Right after a failover the successor may still be shown below the fenced server that it replaced. */
+    static Optional<Member> current(ClusterView cluster, ServerStatuses statuses) {
+        return first(cluster)
+                .map(head -> statuses.fenceOf(head.key())
+                        .flatMap(status -> cluster.member(status.primary()))
+                        .filter(successor -> successor.instance().isPresent())
+                        .orElse(head));
     }
 
     /** The one to publish; empty when none takes writes. */

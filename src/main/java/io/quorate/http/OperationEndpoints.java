@@ -5,6 +5,7 @@ import io.quorate.api.KeyJson;
 import io.quorate.api.PreviewJson;
 import io.quorate.model.InstanceKey;
 import io.quorate.model.Member;
+import io.quorate.model.ServerStatus;
 import io.quorate.operations.plan.Operation;
 import io.quorate.operations.plan.Planned.Refusal;
 import io.quorate.operations.plan.RefusalCode;
@@ -13,6 +14,7 @@ import io.quorate.operations.run.OperationReport.Concluded;
 import io.quorate.operations.run.OperationRequest;
 import io.quorate.readmodel.ClusterView;
 import io.quorate.readmodel.Heirs;
+import io.quorate.statemachine.RecoveryHistory;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -92,7 +94,12 @@ final class OperationEndpoints {
 
     /** Who serves in the place of a server that was failed over. */
     InstanceKey heirOf(InstanceKey failed) {
-        return Heirs.of(failed, ports.readModel().view().state().recoveries().recoveries())
+        RecoveryHistory history = ports.readModel().state().recoveries();
+        return history.servers()
+                .of(failed)
+                .filter(ServerStatus::isLeftBehind)
+                .map(ServerStatus::primary)
+                .or(() -> Heirs.of(failed, history.recoveries()))
                 .orElseThrow(() -> new BadRequest("No recovery is known that put another server in the place of "
                         + failed + "; name the one it shall replicate from"));
     }

@@ -108,6 +108,11 @@ public record ServerStatus(
         return state != State.REJOINED && state != State.RELEASED;
     }
 
+    /** Whether the server needs a rejoin to replicate from the current primary. */
+    public boolean isLeftBehind() {
+        return (isFenced() || state == State.UNVERIFIED || state == State.LOST) && !primary.equals(key);
+    }
+
     public boolean has(Mark mark) {
         return marks.contains(mark);
     }

@@ -172,6 +172,15 @@ public enum Setting {
             (policy, isOn) -> policy.with(
                     policy.recovery().with(policy.recovery().others().reconnectingStuck(isOn)))),
 
+    RECOVER_WRITABLE_REPLICAS(
+            "recoverWritableReplicas",
+            "Whether a writable replica is set read-only; otherwise it is only reported.",
+            List.of("RecoverWritableReplicas"),
+            Form.FLAG,
+            (policy, cluster) -> policy.recovery().others().repairsWritableReplicas(),
+            (policy, isOn) -> policy.with(
+                    policy.recovery().with(policy.recovery().others().repairingWritableReplicas(isOn)))),
+
     CONFIRMATION_ATTEMPTS(
             "confirmationAttempts",
             "How many probes or pulses in a row must have failed before a failure is repaired.",

@@ -51,7 +51,7 @@ public record ClusterNaming(SortedMap<String, String> patterns) {
     /** What this cluster would like to be called; empty when only its own name is left. */
     Optional<Claim> claim(Topology topology, SortedMap<String, String> overrides, ClusterBook book, Instant now) {
         String held = book.of(topology.name()).map(ClusterBook.Entry::alias).orElse("");
-        String byHand = overrides.get(topology.name());
+        String byHand = overrides.getOrDefault(topology.name(), overrides.get(book.recordedName(topology)));
         if (byHand != null) {
             return Optional.of(new Claim(topology.name(), byHand, BY_HAND + (byHand.equals(held) ? HELD : 0)));
         }
@@ -66,17 +66,11 @@ public record ClusterNaming(SortedMap<String, String> patterns) {
     }
 
     /**
-     * How much of the cluster that has the alias this is; by the rules by which its id stays or goes, so that a server that
-     * was taken out and opened does not walk away with the alias while the primary is silent.
+     * The part that contains the recorded primary keeps the alias, so that the alias and the published keys move together.
+     * If no part does, the one with most of the cluster's servers gets it.
      */
     private static int share(Topology topology, ClusterBook book) {
-        boolean isAtHome = book.named(topology.name()).isPresent();
-        boolean isLed = topology.primary()
-                .filter(Member::isLastCheckValid)
-                .filter(head -> head.instance().map(i -> !i.isReadOnly()).orElse(false))
-                .filter(head -> topology.replicasOf(head.key()).stream().anyMatch(Member::isLastCheckValid))
-                .isPresent();
-        if (isAtHome && isLed) {
+        if (book.named(book.recordedName(topology)).isPresent()) {
             return ALL_SHARES + AT_HOME;
         }
         long stayed = book.of(topology.name()).stream()
@@ -84,7 +78,7 @@ public record ClusterNaming(SortedMap<String, String> patterns) {
                 .flatMap(key -> topology.member(key).stream())
                 .filter(Member::isLastCheckValid)
                 .count();
-        return (int) Math.min(stayed * ONE_SHARE, ALL_SHARES) + (isAtHome ? AT_HOME : 0);
+        return (int) Math.min(stayed * ONE_SHARE, ALL_SHARES);
     }
 
     private static String suggestion(Member member) {

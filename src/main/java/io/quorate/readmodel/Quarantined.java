@@ -3,8 +3,8 @@ package io.quorate.readmodel;
 import io.quorate.model.Instance;
 import io.quorate.model.InstanceKey;
 import io.quorate.model.Member;
-import io.quorate.model.RecoveryRecord;
 import io.quorate.model.ReplicationChannel;
+import io.quorate.model.ServerStatus;
 import io.quorate.model.gtid.GtidSet;
 import io.quorate.model.gtid.OwnTransactions;
 import java.util.List;
@@ -18,21 +18,21 @@ import java.util.Optional;
  * @param own the transactions, as of the last probes of the two
  * @param isReadOnly whether it takes no writes, so that they do not become more
  */
-public record Quarantined(InstanceKey key, InstanceKey heir, GtidSet own, boolean isReadOnly, RecoveryRecord recovery) {
+public record Quarantined(InstanceKey key, InstanceKey heir, GtidSet own, boolean isReadOnly, String recoveryUid) {
 
     /** All of them, by key. */
     public static List<Quarantined> of(FleetView view) {
-        List<RecoveryRecord> recoveries = view.state().recoveries().recoveries();
-        return LeftBehind.of(recoveries).entrySet().stream()
-                .flatMap(left -> Heirs.since(left.getValue(), recoveries)
-                        .filter(heir -> !heir.equals(left.getKey()))
-                        .flatMap(heir -> look(view, left.getKey(), heir, left.getValue()))
-                        .stream())
+        return view.state().recoveries().servers().all().stream()
+                .filter(status -> status.isLeftBehind() || status.state() == ServerStatus.State.RELEASED)
+                .filter(status -> view.clusterOf(status.key())
+                        .filter(cluster ->
+                                cluster.topology().isAncestor(status.key(), status.primary()) && !status.isFenced())
+                        .isEmpty())
+                .flatMap(status -> look(view, status.key(), status.primary(), status.recoveryUid()).stream())
                 .toList();
     }
 
-    private static Optional<Quarantined> look(
-            FleetView view, InstanceKey key, InstanceKey heir, RecoveryRecord recovery) {
+    private static Optional<Quarantined> look(FleetView view, InstanceKey key, InstanceKey heir, String recovery) {
         Optional<Instance> back = view.member(key)
                 .filter(Member::isLastCheckValid)
                 .flatMap(Member::instance)

@@ -4,6 +4,8 @@ import io.quorate.model.InstanceKey;
 import io.quorate.model.Member;
 import io.quorate.statemachine.ClusterBook;
 import io.quorate.statemachine.ClusterState;
+import io.quorate.statemachine.RecoveryHistory;
+import io.quorate.statemachine.ServerStatuses;
 import java.time.Instant;
 import java.util.Collections;
 import java.util.HashMap;
@@ -22,6 +24,9 @@ final class ViewBuilder {
     /** What each cluster would like to be called, as of the last view. */
     private final Map<String, ClusterNaming.Claim> claims = new HashMap<>();
 
+    private RecoveryHistory history = RecoveryHistory.EMPTY;
+    private ServerStatuses statuses = ServerStatuses.EMPTY;
+
     ViewBuilder(ClusterNaming naming) {
         this.naming = naming;
     }
@@ -32,7 +37,9 @@ final class ViewBuilder {
 
     FleetView next(
             FleetView last, Map<String, Optional<LiveReadModel.Arrival>> arrived, ClusterState state, Instant now) {
+        boolean haveFencesChanged = updateStatuses(state.recoveries());
         if (arrived.isEmpty()
+                && !haveFencesChanged
                 && Identity.same(last.state().notes(), state.notes())
                 && Identity.same(last.state().clusters(), state.clusters())) {
             return last.with(state);
@@ -41,11 +48,28 @@ final class ViewBuilder {
         Set<String> touched = annotate(clusters, last.state(), state);
         arrived.forEach((name, arrival) -> place(clusters, name, arrival, state));
         touched.addAll(arrived.keySet());
-        boolean isNamedAnew = isNamedAnew(last.state(), state);
+        boolean isNamedAnew = haveFencesChanged || isNamedAnew(last.state(), state);
         boolean renamed =
                 updateClaims(clusters, isNamedAnew ? clusters.keySet() : touched, last, state, now) || isNamedAnew;
         Map<String, String> nameByAlias = renamed ? name(clusters, state.clusters()) : last.aliases();
         return new FleetView(clusters, index(last, arrived, clusters), nameByAlias, last.blockedByKey(), state);
+    }
+
+    private boolean updateStatuses(RecoveryHistory latest) {
+        ServerStatuses before = statuses;
+        if (!Identity.same(history, latest)) {
+            history = latest;
+            statuses = latest.servers();
+        }
+        return !Identity.same(before, statuses) && !before.equals(statuses);
+    }
+
+    /** Whether the topology consists of a fenced server and the replicas that were left with it. */
+    private boolean isFenced(ClusterView cluster) {
+        return InstanceKey.parse(cluster.name())
+                .flatMap(statuses::fenceOf)
+                .filter(status -> cluster.member(status.primary()).isEmpty())
+                .isPresent();
     }
 
     /** Whether people call a cluster something else than before. */
@@ -84,6 +108,7 @@ final class ViewBuilder {
         claims.keySet().retainAll(clusters.keySet());
         for (String name : names) {
             Optional<ClusterNaming.Claim> claim = Optional.ofNullable(clusters.get(name))
+                    .filter(view -> !isFenced(view))
                     .flatMap(view ->
                             naming.claim(view.topology(), state.notes().aliasOverrides(), state.clusters(), now));
             Optional<ClusterNaming.Claim> before =
@@ -110,7 +135,9 @@ final class ViewBuilder {
         claims.values().forEach(claim -> owners.merge(claim.alias(), claim, ViewBuilder::greater));
         clusters.replaceAll((name, view) -> view.named(naming(name, owners, book)));
         Map<String, String> nameByAlias = new HashMap<>();
-        clusters.forEach((name, view) -> nameByAlias.putIfAbsent(view.alias(), name));
+        clusters.values().stream()
+                .filter(view -> !isFenced(view))
+                .forEach(view -> nameByAlias.putIfAbsent(view.alias(), view.name()));
         owners.forEach((alias, claim) -> nameByAlias.put(alias, claim.clusterName()));
         return nameByAlias;
     }

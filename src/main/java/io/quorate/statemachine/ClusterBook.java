@@ -2,6 +2,7 @@ package io.quorate.statemachine;
 
 import io.quorate.model.ClusterDowntime;
 import io.quorate.model.InstanceKey;
+import io.quorate.model.Topology;
 import java.time.Instant;
 import java.util.HashSet;
 import java.util.HexFormat;
@@ -88,6 +89,24 @@ public record ClusterBook(SortedMap<String, Entry> byName) {
      */
     public Optional<Entry> of(String name) {
         return named(name).or(() -> InstanceKey.parse(name).flatMap(this::lastWith));
+    }
+
+    /**
+     * The name under which this topology is recorded. After a change of roles that is not recorded yet, it is the name of
+     * the previous primary, which is now a replica in the topology.
+     */
+    public String recordedName(Topology topology) {
+        if (byName.containsKey(topology.name())) {
+            return topology.name();
+        }
+        return InstanceKey.parse(topology.name())
+                .flatMap(primary -> topology.members().stream()
+                        .map(member -> member.key().toString())
+                        .filter(name -> named(name)
+                                .filter(entry -> entry.members().contains(primary))
+                                .isPresent())
+                        .findFirst())
+                .orElse(topology.name());
     }
 
     private Optional<Entry> lastWith(InstanceKey member) {

@@ -22,6 +22,7 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.Supplier;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -46,6 +47,8 @@ public final class Lineage {
 
     /** What the head of a cluster does. */
     public enum Head {
+        /** Replaced by a failover: the cluster is never here. */
+        FENCED,
         SILENT,
         READ_ONLY,
         WRITABLE
@@ -59,9 +62,16 @@ public final class Lineage {
      *     alias, and lose it to each other when a primary falls silent
      * @param members all its servers
      * @param answering those of them that were seen at the last attempt
+     * @param wasReplaced whether a failover replaced the head, and it has not rejoined since
      */
     public record Seen(
-            String name, String alias, String wish, Head head, Set<InstanceKey> members, Set<InstanceKey> answering) {
+            String name,
+            String alias,
+            String wish,
+            Head head,
+            Set<InstanceKey> members,
+            Set<InstanceKey> answering,
+            boolean wasReplaced) {
 
         private boolean isLed() {
             return head == Head.WRITABLE && answering.size() > 1;
@@ -97,6 +107,12 @@ public final class Lineage {
     private Map<String, Since<Set<InstanceKey>>> looks = Map.of();
     private Map<String, Since<String>> homes = Map.of();
 
+    /** Topologies that were seen beside a writable primary of their cluster, with their servers at that time. */
+    private final Map<String, Set<InstanceKey>> splitOff = new HashMap<>();
+
+    /** Names that a cluster has moved away from, while a separate topology still has that name. */
+    private final Set<String> formerNames = new HashSet<>();
+
     /** @param ids gives another id at each call */
     public Lineage(Supplier<String> ids) {
         this.ids = ids;
@@ -120,6 +136,11 @@ public final class Lineage {
                 .forEach(claim -> owners.putIfAbsent(claim.home().name(), claim));
 
         Taken taken = new Taken(book);
+        Set<InstanceKey> fenced = seen.values().stream()
+                .filter(cluster -> cluster.head() == Head.FENCED)
+                .flatMap(cluster -> cluster.members().stream())
+                .collect(Collectors.toSet());
+        owners.values().stream().filter(claim -> !claim.isAtHome()).forEach(claim -> formerNames.add(claim.name()));
         List<ClusterChange> changes = new ArrayList<>();
         claims.stream()
                 .filter(claim -> !seen.containsKey(claim.name()))
@@ -132,11 +153,12 @@ public final class Lineage {
             }
         });
         owners.values().stream()
-                .flatMap(claim -> claim.isAtHome() ? review(claim, taken, now).stream() : Stream.of(follow(claim)))
+                .flatMap(claim ->
+                        claim.isAtHome() ? review(claim, taken, fenced, now).stream() : Stream.of(follow(claim)))
                 .forEach(changes::add);
         seen.values().stream()
                 .filter(cluster -> book.named(cluster.name()).isEmpty() && !owners.containsKey(cluster.name()))
-                .filter(cluster -> !cluster.answering().isEmpty())
+                .filter(cluster -> !cluster.answering().isEmpty() && cluster.head() != Head.FENCED)
                 .filter(cluster -> isAtRest(cluster, now) || taken.isDisjointFrom(cluster.members()))
                 .map(cluster ->
                         new Identify(cluster.name(), ids.get(), cluster.alias(), new TreeSet<>(cluster.members())))
@@ -148,6 +170,8 @@ public final class Lineage {
         Map<String, Since<Set<InstanceKey>>> next = new HashMap<>();
         seen.forEach((name, cluster) -> next.put(name, Since.of(looks.get(name), cluster.members(), now)));
         looks = next;
+        splitOff.keySet().retainAll(seen.keySet());
+        formerNames.retainAll(seen.keySet());
     }
 
     private boolean isAtRest(Seen cluster, Instant now) {
@@ -174,7 +198,9 @@ public final class Lineage {
             entry.members().stream()
                     .flatMap(key -> Stream.ofNullable(places.get(key)))
                     .forEach(place -> shares.merge(place, 1L, Long::sum));
-            long stayed = shares.getOrDefault(name, 0L);
+            own.ifPresent(home -> rememberSplits(home, shares.keySet(), seen));
+            long stayed =
+                    own.filter(home -> home.head() == Head.FENCED).isPresent() ? 0 : shares.getOrDefault(name, 0L);
             Optional<Claim> elsewhere = shares.entrySet().stream()
                     .filter(share -> share.getValue() > stayed)
                     .flatMap(share -> Stream.ofNullable(seen.get(share.getKey()))
@@ -197,9 +223,30 @@ public final class Lineage {
         return claims;
     }
 
+    private void rememberSplits(Seen home, Set<String> parts, Map<String, Seen> seen) {
+        if (home.head() == Head.WRITABLE) {
+            parts.stream()
+                    .flatMap(name -> Stream.ofNullable(seen.get(name)))
+                    .filter(part -> part.head() == Head.WRITABLE)
+                    .forEach(part -> splitOff.put(part.name(), part.members()));
+        }
+        splitOff.remove(home.name());
+    }
+
+    /**
+     * Whether the other topology lacks writes that the own primary has accepted. A server that was taken out earlier does not
+     * inherit the cluster when the primary becomes unreachable, and an old primary does not take it back by returning.
+     */
+    private boolean isStale(Seen own, Seen other) {
+        boolean isUnchanged = splitOff.getOrDefault(other.name(), Set.of()).containsAll(other.members());
+        boolean isFormer = other.wasReplaced() || formerNames.contains(other.name());
+        return (own.head() == Head.SILENT && isUnchanged)
+                || (isFormer && (own.head() == Head.WRITABLE || other.head() != Head.WRITABLE));
+    }
+
     /** Replicas that still follow a dead head are no cluster to move to, nor is a closed one while the own head is open. */
-    private static boolean mayFollow(Optional<Seen> own, Seen other) {
-        if (own.filter(Seen::isLed).isPresent()) {
+    private boolean mayFollow(Optional<Seen> own, Seen other) {
+        if (own.filter(home -> home.isLed() || isStale(home, other)).isPresent()) {
             return false;
         }
         boolean isOpen = own.filter(cluster -> cluster.head() == Head.WRITABLE).isPresent();
@@ -215,20 +262,21 @@ public final class Lineage {
     }
 
     /** Newcomers are written down at once, losses when they last: who is cut off for a while comes back. */
-    private Optional<ClusterChange> review(Claim claim, Taken taken, Instant now) {
+    private Optional<ClusterChange> review(Claim claim, Taken taken, Set<InstanceKey> fenced, Instant now) {
         Entry entry = claim.entry();
         Seen home = claim.home();
-        if (home.answering().isEmpty()) {
+        if (home.answering().isEmpty() || home.head() == Head.FENCED) {
             // A node that was restarted meanwhile knows them by name only, and nobody tells it the alias.
             return Optional.empty();
         }
-        boolean isAnother = !home.members().equals(entry.members());
+        TreeSet<InstanceKey> members = new TreeSet<>(home.members());
+        entry.members().stream().filter(fenced::contains).forEach(members::add);
+        boolean isAnother = !members.equals(entry.members());
         boolean isSettled = isAnother && (isAtRest(home, now) || hasOnlyGrown(entry, home, taken));
         if (!isSettled && entry.alias().equals(home.alias())) {
             return Optional.empty();
         }
-        return Optional.of(
-                new Review(home.name(), home.alias(), isSettled ? new TreeSet<>(home.members()) : entry.members()));
+        return Optional.of(new Review(home.name(), home.alias(), isSettled ? members : entry.members()));
     }
 
     private static boolean hasOnlyGrown(Entry entry, Seen home, Taken taken) {

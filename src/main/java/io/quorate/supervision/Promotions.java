@@ -53,7 +53,7 @@ final class Promotions {
                 .map(recovery -> recovery.failure().key());
     }
 
-    private static Instance withoutSource(Instance instance) {
+    static Instance withoutSource(Instance instance) {
         List<ReplicationChannel> others = instance.channels().stream()
                 .filter(channel -> !instance.channel().filter(channel::equals).isPresent())
                 .toList();

@@ -14,6 +14,7 @@ import io.quorate.model.RecoveryKind;
 import io.quorate.model.RecoveryRecord;
 import io.quorate.model.Topology;
 import io.quorate.policy.ClusterPolicy;
+import io.quorate.probing.Fleet;
 import io.quorate.readmodel.BlockedRecovery;
 import io.quorate.readmodel.ClusterView;
 import io.quorate.recovery.plan.KindRule;
@@ -47,6 +48,7 @@ final class RecoveryDesk {
     private final ActorContext<Supervisor.Command> context;
     private final Environment environment;
     private final ActorRef<Ended> onEnded;
+    private final RecentRearrangement rearrangement = new RecentRearrangement();
     private final Map<String, Running> running = new HashMap<>();
 
     /** What has stopped, until the log says that it is over, or who leads now. */
@@ -90,6 +92,7 @@ final class RecoveryDesk {
     /** Looks at all diagnoses of the cluster; what was said of a failure that is over is forgotten. */
     void consider(List<Diagnosis> diagnoses, Topology topology, Instant now) {
         seeToStopped(topology, now);
+        rearrangement.update(topology, now);
         Set<InstanceKey> asking = diagnoses.stream()
                 .filter(d -> d.actionability().recovery().isPresent())
                 .map(Diagnosis::key)
@@ -112,6 +115,9 @@ final class RecoveryDesk {
             return;
         }
         Optional<RecoveryKind> wanted = diagnosis.actionability().recovery();
+        if (wanted.filter(RecoveryKind::replacesHead).isPresent() && awaitsProbes(key, topology, now)) {
+            return;
+        }
         FailureSummary failure = summary(diagnosis, topology, "");
         if (wanted.filter(kind -> isUnsettled(failure, kind, topology, now)).isPresent()) {
             return;
@@ -128,6 +134,19 @@ final class RecoveryDesk {
                     Assignment.automatic(Assignment.newUid(now), failure, kind, surroundings(kind, key, topology)),
                     onEnded);
         }
+    }
+
+    private boolean awaitsProbes(InstanceKey failed, Topology topology, Instant now) {
+        Set<InstanceKey> stale = rearrangement.toProbe(
+                failed,
+                topology,
+                environment.readModel().view(),
+                environment.policy(topology.name()).analysis().pollPeriod(),
+                now);
+        if (!stale.isEmpty()) {
+            environment.fleet().tell(new Fleet.ProbeNow(stale));
+        }
+        return !stale.isEmpty();
     }
 
     /** Whether it is still shown below the one that it has just replaced: the next look, ordered already, puts it right. */
@@ -291,8 +310,10 @@ final class RecoveryDesk {
     }
 
     private boolean isLetThrough(FailureSummary failure, RecoveryKind kind, Topology topology, Instant now) {
-        RecoveryGate.Facts facts =
-                new RecoveryGate.Facts(history().areDisabled(), history().recoveries());
+        RecoveryGate.Facts facts = new RecoveryGate.Facts(
+                history().areDisabled(),
+                history().recoveries(),
+                history().servers().byKey());
         RecoveryGate.Answer answer = ask(failure, kind, topology, facts, now);
         answer.objection().ifPresent(objection -> note(failure, kind, objection, now));
         if (answer.isGo()) {

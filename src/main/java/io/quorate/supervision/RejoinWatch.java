@@ -6,12 +6,14 @@ import io.quorate.model.InstanceKey;
 import io.quorate.model.Member;
 import io.quorate.model.Observation;
 import io.quorate.model.ReplicationChannel;
+import io.quorate.model.ServerStatus;
 import io.quorate.operations.plan.Planned.Refusal;
 import io.quorate.operations.plan.RefusalCode;
 import io.quorate.operations.plan.move.Rejoin;
 import io.quorate.operations.plan.server.StopReplica;
 import io.quorate.operations.run.OperationReport;
 import io.quorate.operations.run.OperationRequest;
+import io.quorate.operations.run.StatusWriter;
 import io.quorate.recovery.plan.RecoveryPolicy.OnReturn;
 import io.quorate.recovery.run.Surroundings;
 import io.quorate.statemachine.RecoveryChange.RecordSteps;
@@ -19,7 +21,6 @@ import io.quorate.statemachine.RecoveryHistory;
 import io.quorate.supervision.Returnees.Returnee;
 import java.time.Duration;
 import java.time.Instant;
-import java.util.ArrayList;
 import java.util.EnumSet;
 import java.util.List;
 import java.util.Map;
@@ -35,7 +36,7 @@ import org.slf4j.LoggerFactory;
 /**
  * Lets servers that a recovery left behind replicate again by themselves when they come back, where the policy says so:
  * by the same operation that an operator would ask for, with its locks and its refusals. Once for each recovery; what came
- * of it is a step of the recovery. The leader's business alone.
+ * of it is stored in its status. The leader's business alone.
  *
  * <p>Whatever an operator did to the server in between counts: one that was opened for writes, given another source, or
  * set aside is left alone.
@@ -137,8 +138,10 @@ public final class RejoinWatch {
         boolean isAstray =
                 source.filter(returnee.recovery().failure().key()::equals).isPresent();
         if (source.isPresent() && !isAstray) {
-            decide(returnee, List.of(), Returnees.REJOINED + ": it replicates from " + source.get());
-        } else if (isLeftToUs(returnee, instance) && isOpen(returnee.heir())) {
+            // ReturnWatch records the rejoin.
+            return;
+        }
+        if (isLeftToUs(returnee, instance) && isOpen(returnee.heir())) {
             LOG.info("{} is back, and is to rejoin below {}", returnee.key(), returnee.heir());
             if (isAstray) {
                 stop(returnee);
@@ -250,22 +253,18 @@ public final class RejoinWatch {
                         returnee.key(),
                         refused.refusal().sentence());
             } else {
-                decide(returnee, List.of(), staysOut(refused.refusal()));
+                decide(returnee, List.of(), Optional.of(refused.refusal().sentence()));
             }
         } else if (report instanceof OperationReport.Ended ended) {
             conclude(returnee, ended);
         } else {
-            decide(returnee, List.of(), Returnees.STAYS_OUT + ": an error of this program; its log has the details");
+            decide(returnee, List.of(), Optional.of("internal error; see the log file"));
         }
     }
 
     private boolean isPassing(RefusalCode code) {
         boolean mayNotKnowAll = now().isBefore(born.plus(SETTLED_AFTER));
         return PASSING.contains(code) || (code == RefusalCode.NOBODY && mayNotKnowAll);
-    }
-
-    private static String staysOut(Refusal refusal) {
-        return Returnees.STAYS_OUT + ": " + refusal.sentence();
     }
 
     private void conclude(Returnee returnee, OperationReport.Ended ended) {
@@ -276,25 +275,24 @@ public final class RejoinWatch {
                 .flatMap(strand -> strand.steps().stream())
                 .map(step -> new RecordSteps.Step(step.startedAt(), step.describe()))
                 .toList();
-        decide(
-                returnee,
-                steps,
-                ended.isDone()
-                        ? Returnees.REJOINED + ": it replicates from " + returnee.heir()
-                        : Returnees.STAYS_OUT + ": " + String.join("; ", ended.errors()));
+        decide(returnee, steps, ended.isDone() ? Optional.empty() : Optional.of(String.join("; ", ended.errors())));
     }
 
     /** Once, even before the log has it. */
-    private void decide(Returnee returnee, List<RecordSteps.Step> steps, String how) {
+    private void decide(Returnee returnee, List<RecordSteps.Step> steps, Optional<String> refusal) {
         if (!decided.add(name(returnee))) {
             return;
         }
-        String words = returnee.key() + how;
+        String words = returnee.key()
+                + refusal.map(why -> " does not rejoin by itself: " + why)
+                        .orElse(" rejoined: it replicates from " + returnee.heir());
         LOG.info("{}", words);
-        List<RecordSteps.Step> all = new ArrayList<>(steps);
-        all.add(new RecordSteps.Step(now(), words));
+        ServerStatus.Event event =
+                refusal.isPresent() ? ServerStatus.Event.REJOIN_REFUSED : ServerStatus.Event.REJOINED;
         var unused = with.log()
-                .propose(new RecordSteps(returnee.recovery().uid(), all))
+                .propose(new RecordSteps(returnee.recovery().uid(), steps))
+                .thenCompose(
+                        recorded -> new StatusWriter(with.log(), with.clock()).commit(returnee.status(), event, words))
                 .whenComplete((outcome, failure) -> {
                     if (failure != null) {
                         decided.remove(name(returnee));

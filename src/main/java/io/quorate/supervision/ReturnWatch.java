@@ -5,57 +5,70 @@ import io.quorate.model.Instance;
 import io.quorate.model.InstanceKey;
 import io.quorate.model.Observation;
 import io.quorate.model.RecoveryRecord;
-import io.quorate.model.ReplicationChannel;
+import io.quorate.model.ServerStatus;
+import io.quorate.model.ServerStatus.Event;
+import io.quorate.model.ServerStatus.Mark;
+import io.quorate.model.ServerStatus.State;
 import io.quorate.mysql.ServerException;
-import io.quorate.mysql.ServerGateway;
-import io.quorate.operations.plan.Step;
-import io.quorate.operations.run.ForcedClosing;
-import io.quorate.operations.run.TurnedAway;
 import io.quorate.recovery.run.Surroundings;
+import io.quorate.statemachine.FleetState;
+import io.quorate.statemachine.Formats;
+import io.quorate.statemachine.RecoveryChange;
 import io.quorate.statemachine.RecoveryChange.RecordSteps;
 import io.quorate.statemachine.RecoveryHistory;
+import io.quorate.statemachine.ServerStatuses;
 import java.time.Duration;
 import java.time.Instant;
-import java.util.HashSet;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Consumer;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Closes a former primary for writes when it is seen again, before its old clients find it: it would take writes that
- * nobody else has. Once only: who opens it afterwards has a reason. One that replicates by itself gets the clients back
- * that its recovery turned away. The leader's business alone.
+ * Keeps fenced servers read-only, and records when a server rejoins or becomes the primary again. Only the leader acts, and
+ * only on committed statuses. A failed action is repeated after the next probe.
  *
- * <p>For the supervisors' thread; calls to servers run on the executor for operations.
+ * <p>Call from the supervisors' thread; each {@link FenceCheck} runs on the executor for operations.
  */
 public final class ReturnWatch {
 
     private static final Logger LOG = LoggerFactory.getLogger(ReturnWatch.class);
 
-    private static final Duration CLOSE_LIMIT = Duration.ofSeconds(5);
-    /** As long as recoveries try that. */
-    private static final Duration FENCED_WITHIN = Duration.ofMinutes(1);
-
-    private static final String REJOIN = "; rejoin places it below its successor";
+    private static final Duration UPTIME_PRECISION = Duration.ofMillis(1500);
 
     private final Surroundings with;
     private final Duration within;
     private final Consumer<Set<InstanceKey>> lookout;
+    private final Map<InstanceKey, Observation> observations = new ConcurrentHashMap<>();
+    /** The start time of each fenced server when it was last seen read-only. */
+    private final Map<InstanceKey, Instant> readOnlyStart = new HashMap<>();
+
     private final Set<InstanceKey> underWay = ConcurrentHashMap.newKeySet();
-    private final Set<String> told = new HashSet<>();
+    private final Set<InstanceKey> reported = ConcurrentHashMap.newKeySet();
+    private CompletableFuture<?> migration = CompletableFuture.completedFuture(null);
     private RecoveryHistory history = RecoveryHistory.EMPTY;
-    private Map<InstanceKey, RecoveryRecord> awaited = Map.of();
+    private ServerStatuses statuses = ServerStatuses.EMPTY;
+    private Map<InstanceKey, List<ServerStatus>> byPrimary = Map.of();
+    private Set<InstanceKey> recovering = Set.of();
+    private Set<InstanceKey> awaited = Set.of();
+
+    private interface Action {
+        CompletionStage<?> run(FenceCheck check) throws ServerException;
+    }
 
     /**
-     * A watch for all clusters.
-     *
-     * @param within how long after its recovery a former primary is awaited; zero for not at all
-     * @param lookout told all who are awaited, when they have changed
+     * @param within {@code AwaitFailedPrimaryHours}: how long the first release tracked an old primary. With zero, no server
+     *     is set read-only
+     * @param lookout receives the fenced servers whenever that set changes
      */
     public ReturnWatch(Surroundings with, Duration within, Consumer<Set<InstanceKey>> lookout) {
         this.with = with;
@@ -65,117 +78,185 @@ public final class ReturnWatch {
 
     /** To be called with each observation. */
     public void look(Observation seen) {
+        observations.put(seen.key(), seen);
+        boolean isLeader = with.log().leadership().isLeader();
+        if (isLeader) {
+            migrate();
+        }
+        refresh(isLeader ? with.log().state().recoveries() : RecoveryHistory.EMPTY);
+        statuses.of(seen.key()).filter(ReturnWatch::isTracked).ifPresent(status -> review(status, seen));
+        byPrimary.getOrDefault(seen.key(), List.of()).forEach(this::releaseIfRebuilt);
+    }
+
+    private void migrate() {
         ReplicatedLog log = with.log();
-        if (within.isZero()) {
-            return;
-        }
-        refresh(log.leadership().isLeader() ? log.state().recoveries() : RecoveryHistory.EMPTY);
-        if (!seen.isLastCheckValid()) {
-            return;
-        }
-        Optional<RecoveryRecord> recovery = Optional.ofNullable(awaited.get(seen.key()))
-                .filter(r -> seen.lastChecked().filter(at -> at.isAfter(end(r))).isPresent());
-        if (recovery.isPresent() && seen.instance().isPresent()) {
-            look(recovery.get(), seen.instance().get());
+        if (log.state().recoveries().statuses().isEmpty() && migration.isDone() && log.supports(Formats.V2)) {
+            migration =
+                    log.propose(new RecoveryChange.MigrateServerStatuses(now())).toCompletableFuture();
         }
     }
 
-    /** Histories are long; another one is another object. */
-    @SuppressWarnings("ReferenceEquality")
+    @SuppressWarnings("ReferenceEquality") // An unchanged history is the same object.
     private void refresh(RecoveryHistory latest) {
-        if (latest != history) {
-            history = latest;
-            Set<InstanceKey> before = awaited.keySet();
-            awaited = Awaited.of(history, within, with.clock().instant());
-            if (!awaited.keySet().equals(before)) {
-                lookout.accept(awaited.keySet());
+        if (latest == history) {
+            return;
+        }
+        history = latest;
+        statuses = latest.servers();
+        byPrimary = statuses.all().stream()
+                .filter(ReturnWatch::isTracked)
+                .collect(Collectors.groupingBy(ServerStatus::primary));
+        recovering = latest.recoveries().stream()
+                .filter(RecoveryRecord::isRunning)
+                .map(recovery -> recovery.failure().key())
+                .collect(Collectors.toSet());
+        Set<InstanceKey> fenced = statuses.all().stream()
+                .filter(ServerStatus::isFenced)
+                .map(ServerStatus::key)
+                .collect(Collectors.toSet());
+        readOnlyStart.keySet().retainAll(fenced);
+
+        if (!within.isZero() && !fenced.equals(awaited)) {
+            awaited = fenced;
+            lookout.accept(fenced);
+        }
+    }
+
+    private static boolean isTracked(ServerStatus status) {
+        return status.isOpen() && status.state() != State.REPOINT_PENDING;
+    }
+
+    private void review(ServerStatus status, Observation seen) {
+        Optional<Instance> server = reachable(seen.key());
+        if (server.isEmpty()) {
+            if (status.has(Mark.MIGRATED)
+                    && status.isFenced()
+                    && now().isBefore(status.since().plus(within))) {
+                // Still awaited at the upgrade, so the fence lasts from now on.
+                run(status, check -> check.commit(Event.FENCE, ""));
+            }
+            releaseIfRebuilt(status);
+        } else if (!server.get().isReadOnly() && (status.isFenced() || status.state() == State.UNVERIFIED)) {
+            reviewWritable(status, server.get());
+        } else {
+            readOnlyStart.put(seen.key(), now().minus(server.get().uptime()));
+            if (!recovering.contains(status.failed()) && isSeenSince(seen, status.since())) {
+                reviewReturned(status, server.get());
             }
         }
     }
 
-    private static Instant end(RecoveryRecord recovery) {
-        return recovery.ended().orElse(Instant.MAX);
+    private void reviewWritable(ServerStatus status, Instance server) {
+        boolean wasUntracked =
+                status.has(Mark.MIGRATED) && !now().isBefore(status.since().plus(within));
+        if (status.state() == State.UNVERIFIED || wasUntracked) {
+            run(status, check -> check.commit(Event.RELEASED, " was writable before the upgrade and is not fenced"));
+        } else if (!within.isZero()) {
+            Instant started = now().minus(server.uptime());
+            boolean wasChangedBySql = started.isBefore(
+                    readOnlyStart.getOrDefault(status.key(), Instant.MIN).plus(UPTIME_PRECISION));
+            run(status, check -> check.enforce(server, wasChangedBySql));
+        }
     }
 
-    private void look(RecoveryRecord recovery, Instance instance) {
-        Optional<InstanceKey> source =
-                instance.channel().filter(ReplicationChannel::isReplicating).map(ReplicationChannel::source);
-        // One of two co-primaries replicates by itself when it comes back, and takes writes like the other one.
-        String how = source.map(s -> " as a replica of " + s).orElse("");
-        boolean mayBeRead = source.isPresent()
-                && TurnedAway.isSo(instance.key(), with.log().state().recoveries());
-        if (instance.isReadOnly() && !mayBeRead) {
-            if (source.isPresent()) {
-                tell(recovery, instance.key(), how);
-            } else {
-                tellClosed(recovery, instance.key());
+    private void reviewReturned(ServerStatus status, Instance server) {
+        if (status.state() == State.REPLACING) {
+            boolean isFollowed = server.replicas().isEmpty()
+                    && replicasOf(status.primary()).findAny().isPresent();
+            run(status, check -> check.settleReplacement(isFollowed));
+        } else if (new FenceRules(status, this::reachable).hasRejoined(server, statuses)) {
+            // An operation that holds the lock, such as a clone, may still restart the server.
+            if (!with.log().state().notes().maintenances().containsKey(status.key())) {
+                run(
+                        status,
+                        check -> check.rejoined(server.channel().orElseThrow().source()));
             }
-        } else if (underWay.add(instance.key())) {
-            String closed = instance.isReadOnly() ? how : how + " writable and was closed for writes";
-            String next = source.isPresent() ? "" : REJOIN;
-            with.operationIo().execute(() -> close(recovery, instance.key(), closed + next, mayBeRead));
+        } else if (status.state() == State.FENCE_PENDING
+                || (status.state() == State.UNVERIFIED && isIsolated(server))) {
+            run(
+                    status,
+                    check -> check.commit(
+                            Event.FENCED,
+                            " came back and is read-only; it stays fenced until rejoin or release-fence"));
+        } else {
+            releaseIfRebuilt(status);
         }
     }
 
-    /** Whether it was writable is not known where its recovery has closed it, or may be about to say so. */
-    private void tellClosed(RecoveryRecord recovery, InstanceKey key) {
-        String fenced = key + ": " + new Step.SetReadOnly(key, true, true, CLOSE_LIMIT, true).describe();
-        boolean isFenced = history.stepsOf(recovery.uid()).stream()
-                .anyMatch(step -> step.message().startsWith(fenced));
-        if (isFenced) {
-            tell(recovery, key, " and was closed for writes" + REJOIN);
-        } else if (with.clock().instant().isAfter(end(recovery).plus(FENCED_WITHIN))) {
-            tell(recovery, key, " read-only" + REJOIN);
+    private static boolean isIsolated(Instance server) {
+        return !server.isReplica() && server.replicas().isEmpty();
+    }
+
+    private void releaseIfRebuilt(ServerStatus status) {
+        boolean isApplied = with.policies()
+                .of(status.primary().toString())
+                .recovery()
+                .promotion()
+                .isApplied();
+        if (status.state() != State.REPLACING
+                && !recovering.contains(status.failed())
+                && new FenceRules(status, this::reachable).isPrimaryAgain(isApplied)) {
+            run(status, FenceCheck::releaseIfPrimary);
         }
     }
 
-    private void close(RecoveryRecord recovery, InstanceKey key, String how, boolean mayBeRead) {
-        boolean isClosed = false;
-        try (ServerGateway line = with.gateways().forOperations(key)) {
-            if (with.log().leadership().isLeader()) {
-                ForcedClosing.close(line, with.gateways().forOperations(key), true, CLOSE_LIMIT, with.operationIo());
-                isClosed = true;
-                if (mayBeRead) {
-                    line.clients().turnAway(false);
-                }
-                tell(recovery, key, mayBeRead ? how + "; its clients may read again" : how);
-            }
-        } catch (ServerException e) {
-            String trouble = key
-                    + (isClosed
-                            ? " has come back, is closed for writes, and still turns its clients away: "
-                            : " has come back and takes writes, and could not be closed: ")
-                    + e.getMessage();
-            LOG.warn("{}", trouble);
-            note(recovery, trouble);
-        } finally {
-            underWay.remove(key);
-        }
+    private Stream<Observation> replicasOf(InstanceKey source) {
+        FleetState fleet = with.log().state().fleet();
+        return observations.values().stream()
+                .filter(seen -> seen.isLastCheckValid() && seen.above().equals(Optional.of(source)))
+                .filter(seen -> fleet.known().contains(seen.key()));
     }
 
-    private void tell(RecoveryRecord recovery, InstanceKey key, String how) {
-        String words = key + Awaited.CAME_BACK + how;
-        LOG.info("{}", words);
-        note(recovery, words);
-    }
-
-    /** Each thing once, even before the log has it. */
-    private void note(RecoveryRecord recovery, String words) {
-        synchronized (told) {
-            if (!told.add(recovery.uid() + words)) {
-                return;
-            }
+    private void run(ServerStatus status, Action action) {
+        InstanceKey key = status.key();
+        if (!underWay.add(key)) {
+            return;
         }
-        var unused = with.log()
-                .propose(new RecordSteps(
-                        recovery.uid(),
-                        List.of(new RecordSteps.Step(with.clock().instant(), words))))
-                .whenComplete((outcome, error) -> {
-                    if (error != null) {
-                        synchronized (told) {
-                            told.remove(recovery.uid() + words);
-                        }
+        FenceCheck check = new FenceCheck(
+                with,
+                status,
+                other -> observations.containsKey(other) && reachable(other).isEmpty());
+        var unused = CompletableFuture.supplyAsync(() -> attempt(status, action, check), with.operationIo())
+                .thenCompose(committed -> committed)
+                .whenComplete((done, failure) -> {
+                    underWay.remove(key);
+                    if (failure != null) {
+                        LOG.warn(
+                                "Failed to store the status of {}; retrying after its next probe: {}",
+                                key,
+                                failure.toString());
                     }
                 });
+    }
+
+    private CompletionStage<?> attempt(ServerStatus status, Action action, FenceCheck check) {
+        try {
+            CompletionStage<?> committed = action.run(check);
+            reported.remove(status.key());
+            return committed;
+        } catch (ServerException e) {
+            String message = "Failed to change read_only or offline_mode on the fenced server " + status.key()
+                    + "; retrying after each probe: " + e.getMessage();
+            LOG.warn("{}", message);
+            return reported.add(status.key())
+                    ? with.log()
+                            .propose(new RecordSteps(
+                                    status.recoveryUid(), List.of(new RecordSteps.Step(now(), message))))
+                    : CompletableFuture.completedFuture(null);
+        }
+    }
+
+    private Optional<Instance> reachable(InstanceKey key) {
+        return Optional.ofNullable(observations.get(key))
+                .filter(Observation::isLastCheckValid)
+                .flatMap(Observation::instance);
+    }
+
+    private static boolean isSeenSince(Observation seen, Instant time) {
+        return seen.lastSeen().filter(at -> !at.isBefore(time)).isPresent();
+    }
+
+    private Instant now() {
+        return with.clock().instant();
     }
 }

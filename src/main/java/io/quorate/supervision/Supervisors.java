@@ -109,6 +109,7 @@ public final class Supervisors extends AbstractBehavior<Supervisors.Command> {
     private final InstantSource clock;
     private Inheritance inheritance;
     private final Seats seats;
+    private final SourceChanges sourceChanges = new SourceChanges();
     private final ErrantCheck errantCheck = new ErrantCheck();
     private Set<InstanceKey> watched = Set.of();
 
@@ -219,12 +220,26 @@ public final class Supervisors extends AbstractBehavior<Supervisors.Command> {
             replyTo.ifPresent(asker -> asker.tell(Observation.unprobed(key)));
             return;
         }
+        followSourceChange(observation);
         List<RecoveryRecord> recoveries = log.state().recoveries().recoveries();
-        Observation filled = withErrant(Promotions.heeded(observation, recoveries), recoveries);
+        Observation filled =
+                withErrant(Promotions.heeded(sourceChanges.corrected(observation), recoveries), recoveries);
         seats.place(filled, replyTo);
         filled.instance().ifPresent(instance -> admission.proposeNeighbours(instance, watched));
         // Last: whatever goes wrong there, the server is looked after.
         onlooker.accept(observation);
+    }
+
+    private void followSourceChange(Observation observation) {
+        Set<InstanceKey> related = sourceChanges.accept(observation, seats.observations(), log.state());
+        if (!related.isEmpty()) {
+            fleet.tell(new Fleet.ProbeNow(related));
+        }
+        observation
+                .above()
+                .map(seats.observations()::get)
+                .filter(sourceChanges::isOutdated)
+                .ifPresent(source -> seats.place(sourceChanges.corrected(source), Optional.empty()));
     }
 
     private Observation withErrant(Observation observation, List<RecoveryRecord> recoveries) {

@@ -111,7 +111,7 @@ class RejoinIT {
 
     /** The recovery itself goes on trying for a minute; a node that was started since knows of it from the log alone. */
     @Test
-    void whenItComesBackWritableItIsClosedOnce() {
+    void itIsFencedUntilAnOperatorAsksToMakeItWritable() {
         try (FailoverFixture fixture =
                 FailoverFixture.start(ServerDistribution.MYSQL_8_0, builder -> builder.replicas(2))) {
             SandboxServer former = fixture.primary();
@@ -123,10 +123,11 @@ class RejoinIT {
             FailoverFixture.waiting("it is closed").until(former::isSeenReadOnly);
             FailoverFixture.waiting("that is said")
                     .untilAsserted(() -> assertThat(fixture.steps(recovery))
-                            .anyMatch(step -> step.contains(former.key() + " came back writable and was closed")));
+                            .anyMatch(step -> step.contains(former.key() + " came back writable")));
 
-            former.execute("SET GLOBAL read_only = 0");
-            fixture.awaitRounds(3);
+            fixture.operator().command("set-writeable/" + former.key().host() + "/" + former.port());
+            assertThat(fixture.operator().read("v2/fences").path("items")).isEmpty();
+            fixture.awaitRounds(1);
             assertThat(former.queryOne("SELECT @@global.read_only")).contains("0");
         }
     }
@@ -141,6 +142,7 @@ class RejoinIT {
             SandboxServer promoted = fixture.aftermathOf(recovery).promoted();
             former.start();
             awaitFenced(fixture, recovery, former);
+            fixture.operator().command("release-fence/" + former.key().host() + "/" + former.port());
             former.execute(
                     "SET GLOBAL super_read_only = 0",
                     "SET GLOBAL read_only = 0",
@@ -239,7 +241,7 @@ class RejoinIT {
         }
     }
 
-    /** Nothing more is done to it by itself: whoever opens it now is not disconnected. */
+    /** Its recovery has finished with it, and disconnects no more clients. */
     private static void awaitFenced(FailoverFixture fixture, RecoveryRecord recovery, SandboxServer former) {
         FailoverFixture.waiting("it is fenced")
                 .untilAsserted(() -> assertThat(fixture.steps(recovery))

@@ -33,11 +33,11 @@ class MappingTest {
     }
 
     @Test
-    void lostServersGetNoDowntimeWhenItsLengthIsZero() {
+    void aLostServerDowntimeOfZeroMeansTheDefault() {
         assertThat(policy("{\"MasterFailoverLostInstancesDowntimeMinutes\": 0}")
                         .lost()
                         .downtime())
-                .isZero();
+                .isEqualTo(Duration.ofDays(365));
         assertThat(policy("{}").lost().downtime()).isEqualTo(Duration.ofDays(365));
     }
 

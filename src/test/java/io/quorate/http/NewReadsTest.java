@@ -64,6 +64,7 @@ class NewReadsTest {
                 "analysis/changes",
                 "recoveries/filters",
                 "quarantined",
+                "fences",
                 "probes?seconds=5",
                 "instances/db2:3306/compatibility?source=db3:3306",
                 "instances/db2:3306/compatibility?source=pay1:3306&byGtid=true",

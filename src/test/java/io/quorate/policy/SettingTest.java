@@ -46,6 +46,7 @@ class SettingTest {
             Map.entry(Setting.ALLOW_FILTERED, "true"),
             Map.entry(Setting.REPLACE_UNWRITABLE, "true"),
             Map.entry(Setting.RECONNECT_STUCK, "true"),
+            Map.entry(Setting.RECOVER_WRITABLE_REPLICAS, "true"),
             Map.entry(Setting.CONFIRMATION_ATTEMPTS, "4"),
             Map.entry(Setting.CONFIRMATION_WINDOW, "20"),
             Map.entry(Setting.CONFIRMATION_REPLICAS, "2"),

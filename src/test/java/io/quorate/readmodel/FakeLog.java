@@ -6,6 +6,7 @@ import io.quorate.log.OutcomeUnknown;
 import io.quorate.log.ReplicatedLog;
 import io.quorate.statemachine.Change;
 import io.quorate.statemachine.ClusterState;
+import io.quorate.statemachine.Formats;
 import io.quorate.statemachine.Outcome;
 import io.quorate.statemachine.Transition;
 import java.util.ArrayList;
@@ -18,6 +19,7 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.Flow.Subscription;
 import java.util.function.Consumer;
 
 /** A log of one node in memory: what is proposed is applied at once. */
@@ -31,6 +33,7 @@ public final class FakeLog implements ReplicatedLog {
     private final Map<String, CompletionStage<Outcome>> answered = new HashMap<>();
     private boolean available = true;
     private boolean silent;
+    private int format = Formats.CURRENT;
     private final Set<Class<?>> lost = new HashSet<>();
 
     @Override
@@ -41,6 +44,9 @@ public final class FakeLog implements ReplicatedLog {
         if (silent) {
             return CompletableFuture.failedFuture(
                     new OutcomeUnknown("the leader changed", new IllegalStateException("changed")));
+        }
+        if (!supports(change.format())) {
+            return CompletableFuture.failedFuture(new LogUnavailable("a member does not support the format"));
         }
         if (lost.remove(change.getClass())) {
             return CompletableFuture.failedFuture(new LogUnavailable("too much is waiting"));
@@ -85,6 +91,16 @@ public final class FakeLog implements ReplicatedLog {
     public Subscription onLeadership(Consumer<Leadership> listener) {
         leadershipListeners.add(listener);
         return () -> leadershipListeners.remove(listener);
+    }
+
+    @Override
+    public synchronized boolean supports(int wanted) {
+        return wanted <= format;
+    }
+
+    /** Sets the newest format that all members support. */
+    public synchronized void limitFormat(int newest) {
+        format = newest;
     }
 
     /** All changes so far, oldest first. */

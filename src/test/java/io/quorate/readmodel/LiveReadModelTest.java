@@ -183,7 +183,7 @@ class LiveReadModelTest {
     }
 
     @Test
-    void theAliasGoesWithMostOfTheServersBeforeThatIsWrittenDown() {
+    void theAliasMovesWhenTheNewPrimaryIsRecorded() {
         log.propose(new ClusterChange.Identify(
                 "db1:3306", "c-1", "shop", new TreeSet<>(List.of(key("db1"), key("db2"), key("db3")))));
         model.publish(SampleServers.topology("db1:3306", SampleServers.seen(SampleServers.primary("db1", "shop"))));
@@ -191,6 +191,8 @@ class LiveReadModelTest {
                 "db2:3306",
                 SampleServers.seen(SampleServers.primary("db2", "shop", "db3")),
                 SampleServers.seen(SampleServers.replica("db3", "db2"))));
+        assertThat(model.view().clusterByAlias("shop")).map(ClusterView::name).contains("db1:3306");
+        log.propose(new ClusterChange.Follow("db1:3306", "db2:3306", ""));
 
         assertThat(model.view().clusterByAlias("shop")).map(ClusterView::name).contains("db2:3306");
     }
@@ -232,5 +234,26 @@ class LiveReadModelTest {
         subscription.close();
         model.publish(SampleServers.payments());
         assertThat(events).hasSize(3);
+    }
+
+    @Test
+    void aFencedServerNeverHasTheAlias() {
+        model.publish(SampleServers.topology(
+                "db1:3306",
+                SampleServers.seen(SampleServers.primary("db1", "shop", "db3")),
+                SampleServers.seen(SampleServers.replica("db3", "db1"))));
+        model.publish(SampleServers.topology("db2:3306", SampleServers.failed(SampleServers.primary("db2", "shop"))));
+        assertThat(model.view().clusterByAlias("shop")).map(ClusterView::name).contains("db1:3306");
+        new PastRecoveries(log).recovered("db1", "db2");
+        assertThat(model.view().clusterByAlias("shop")).map(ClusterView::name).contains("db2:3306");
+    }
+
+    @Test
+    void aManualAliasFollowsASwitchoverBeforeThatIsRecorded() {
+        log.propose(
+                new ClusterChange.Identify("db2:3306", "c-1", "store", new TreeSet<>(List.of(key("db1"), key("db2")))));
+        log.propose(new NoteChange.SetAliasOverride("db2:3306", "store"));
+        model.publish(SampleServers.shop());
+        assertThat(model.view().cluster("db1:3306")).map(ClusterView::alias).contains("store");
     }
 }

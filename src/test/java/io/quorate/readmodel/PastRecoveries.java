@@ -26,6 +26,11 @@ public record PastRecoveries(ReplicatedLog log) {
 
     /** Answers with its uid. */
     public String recovered(RecoveryKind kind, String failed, String promoted, String... lost) {
+        return ended(begun(kind, failed), promoted, lost);
+    }
+
+    /** Registers a recovery in epoch 1 and leaves it running. */
+    public String begun(RecoveryKind kind, String failed) {
         String uid = "u" + (log.state().recoveries().recoveries().size() + 1);
         log.propose(new RecoveryChange.RegisterRecovery(
                 uid,
@@ -48,6 +53,10 @@ public record PastRecoveries(ReplicatedLog log) {
                 true,
                 NOW,
                 Duration.ofHours(1)));
+        return uid;
+    }
+
+    public String ended(String uid, String promoted, String... lost) {
         Optional<InstanceKey> successor = promoted.isEmpty() ? Optional.empty() : Optional.of(Topologies.key(promoted));
         log.propose(new RecoveryChange.ResolveRecovery(
                 uid,

@@ -45,7 +45,8 @@ class LineageTest {
                 wish,
                 head,
                 keys(members.replace("-", "")),
-                keys(members.replaceAll("-\\w+", "")));
+                keys(members.replaceAll("-\\w+", "")),
+                false);
     }
 
     private static Set<InstanceKey> keys(String names) {
@@ -228,5 +229,36 @@ class LineageTest {
             state = change.applyTo(state).state();
         }
         assertThat(state.clusters()).isEqualTo(ClusterBook.EMPTY);
+    }
+
+    @Test
+    void aFencedServerStaysAMemberAndNeverTakesTheCluster() {
+        begin();
+        watch(
+                Lineage.REST.multipliedBy(2),
+                seen("db1", Lineage.Head.FENCED, "db1 db3 db4"),
+                called("shop", "db2", WRITABLE, "db2"));
+        assertThat(id("db2")).contains("id1");
+        assertThat(id("db1")).isEmpty();
+        assertThat(state.clusters().of("db1:3306")).map(ClusterBook.Entry::id).contains("id1");
+    }
+
+    @Test
+    void aManuallyReplacedPrimaryDoesNotTakeTheClusterBackByReturning() {
+        begin();
+        Lineage.Seen successor = called("shop", "db2", WRITABLE, "db2");
+        watch(Lineage.CERTAIN, seen("db1", SILENT, "-db1 -db3 -db4"), successor);
+        watch(Duration.ofMinutes(1), seen("db1", WRITABLE, "db1 db3 db4"), successor);
+        assertThat(id("db2")).contains("id1");
+    }
+
+    @Test
+    void aServerTakenOutEarlierInheritsTheClusterOnlyWithItsReplicas() {
+        begin();
+        watch(Lineage.CERTAIN, called("shop", "db1", WRITABLE, "db1 db2 db3"), seen("db4", WRITABLE, "db4"));
+        watch(Duration.ofMinutes(1), seen("db1", SILENT, "-db1 -db2 -db3"), seen("db4", WRITABLE, "db4"));
+        assertThat(id("db1")).contains("id1");
+        watch(Lineage.CERTAIN, seen("db1", SILENT, "-db1"), seen("db4", WRITABLE, "db2 db3 db4"));
+        assertThat(id("db4")).contains("id1");
     }
 }

@@ -7,6 +7,7 @@ import io.quorate.log.Leadership;
 import io.quorate.model.Downtime;
 import io.quorate.model.Member;
 import io.quorate.model.RecoveryStep;
+import io.quorate.model.ServerStatus;
 import io.quorate.model.Topologies;
 import io.quorate.model.Topology;
 import io.quorate.operations.plan.Planned.Refusal;
@@ -24,6 +25,7 @@ import io.quorate.recovery.plan.RecoveryPolicy.OnReturn;
 import io.quorate.recovery.run.Surroundings;
 import io.quorate.recovery.run.WorkInProgress;
 import io.quorate.statemachine.NoteChange;
+import io.quorate.statemachine.RecoveryChange;
 import io.quorate.statemachine.RecoveryChange.SetRecoveriesDisabled;
 import java.time.Duration;
 import java.time.Instant;
@@ -197,16 +199,17 @@ class RejoinWatchTest {
     }
 
     @Test
-    void whoReplicatesAlreadyHasRejoinedAndIsNotMindedLater() {
+    void aServerThatReplicatesOrHasRejoinedIsLeftAlone() {
         see("""
                 db2 primary
                 + db1 read-only
                 """);
         look("db1");
+        log.propose(
+                new RecoveryChange.SetServerStatus(uid, Topologies.key("db1"), ServerStatus.Event.REJOINED, now, ""));
         see(RETURNED);
         look("db1");
         assertThat(asked).isEmpty();
-        assertThat(steps()).containsExactly("db1:3306 rejoined: it replicates from db2:3306");
     }
 
     @Test

@@ -1,48 +1,89 @@
 package io.quorate.supervision;
 
+import static io.quorate.model.Topologies.NOW;
+import static io.quorate.model.Topologies.key;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.hooks.HookResult;
+import io.quorate.log.Leadership;
+import io.quorate.model.Downtime;
 import io.quorate.model.InstanceKey;
-import io.quorate.model.Member;
-import io.quorate.model.Observation;
 import io.quorate.model.RecoveryKind;
-import io.quorate.model.RecoveryStep;
+import io.quorate.model.RecoveryRecord;
+import io.quorate.model.ServerStatus;
+import io.quorate.model.ServerStatus.Event;
+import io.quorate.model.ServerStatus.State;
 import io.quorate.model.Topologies;
 import io.quorate.model.Topology;
+import io.quorate.mysql.ServerGateway;
+import io.quorate.mysql.ServerGateways;
 import io.quorate.operations.run.FakeServers;
+import io.quorate.operations.run.StatusWriter;
 import io.quorate.policy.Policies;
 import io.quorate.readmodel.FakeLog;
 import io.quorate.readmodel.PastRecoveries;
 import io.quorate.recovery.plan.RecoveryPolicy;
 import io.quorate.recovery.run.Surroundings;
 import io.quorate.recovery.run.WorkInProgress;
+import io.quorate.statemachine.FleetChange;
+import io.quorate.statemachine.Formats;
+import io.quorate.statemachine.NoteChange;
+import io.quorate.statemachine.RecoveryChange;
+import io.quorate.statemachine.RecoveryChange.Acknowledge;
 import io.quorate.statemachine.RecoveryChange.RecordSteps;
 import java.time.Duration;
 import java.time.Instant;
-import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
+import java.util.TreeSet;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedClass;
+import org.junit.jupiter.params.provider.ValueSource;
 
-/** What is done to a former primary as soon as it is seen again. */
+/** Every case runs with typed changes, and with a Raft member that supports only format 1. */
+@ParameterizedClass
+@ValueSource(ints = {Formats.V1, Formats.V2})
 class ReturnWatchTest {
 
-    private final FakeLog log = new FakeLog();
-    private final Instant now = Topologies.NOW.plusSeconds(60);
-    private final List<Set<InstanceKey>> awaited = new ArrayList<>();
+    private static final List<String> FENCES = List.of("setReadOnly true");
+    private static final String WRITABLE = "db2 primary\ndb1";
+    private static final String READ_ONLY = "db2 primary\ndb1 read-only";
 
-    private List<String> callsOnReturn(String drawing) {
-        return callsOnReturn("db1", drawing);
+    private final FakeLog log = new FakeLog();
+    private final PastRecoveries past = new PastRecoveries(log);
+    private final StatusWriter writer = new StatusWriter(log, () -> NOW);
+    private Instant now = NOW;
+    private FakeServers servers = FakeServers.of(Topologies.parse(WRITABLE));
+    private Set<InstanceKey> awaited = Set.of();
+    private ReturnWatch watch = newWatch(Duration.ofHours(24));
+
+    ReturnWatchTest(int format) {
+        log.limitFormat(format);
+        log.propose(new FleetChange.Discover(new TreeSet<>(Set.of(key("db1"), key("db2"), key("db3")))));
     }
 
-    private List<String> callsOnReturn(String server, String drawing) {
-        Topology topology = Topologies.parse(drawing, now);
-        FakeServers servers = FakeServers.of(topology);
+    private ReturnWatch newWatch(Duration within) {
+        ServerGateways current = new ServerGateways() {
+            @Override
+            public ServerGateway forProbing(InstanceKey key) {
+                return servers.forProbing(key);
+            }
+
+            @Override
+            public ServerGateway forOperations(InstanceKey key) {
+                return servers.forOperations(key);
+            }
+
+            @Override
+            public ServerGateway forLooking(InstanceKey key, Duration limit) {
+                return servers.forLooking(key, limit);
+            }
+        };
         Surroundings with = new Surroundings(
                 "n1",
                 log,
-                servers,
+                current,
                 (point, values, listener) -> HookResult.of(point, List.of()),
                 Policies.everywhere(RecoveryPolicy.DEFAULT),
                 "",
@@ -50,76 +91,171 @@ class ReturnWatchTest {
                 Runnable::run,
                 new WorkInProgress(),
                 () -> now);
-        ReturnWatch watch = new ReturnWatch(with, Duration.ofHours(24), awaited::add);
-        Observation seen =
-                topology.member(Topologies.key(server)).map(Member::observation).orElseThrow();
-        watch.look(seen);
-        watch.look(seen);
-        return servers.server(server).calls();
+        return new ReturnWatch(with, within, keys -> awaited = keys);
     }
 
-    private String replaced(RecoveryKind kind) {
-        String uid = new PastRecoveries(log).recovered(kind, "db1", "db2");
-        log.propose(new RecordSteps(
-                uid, List.of(new RecordSteps.Step(now, "db1:3306: turn away all clients but administrators: 3 ms"))));
-        return uid;
+    /** Probes one server of this topology, five seconds later; returns the changes made to that server. */
+    private List<String> probe(String server, String drawing) {
+        now = now.plusSeconds(5);
+        Topology topology = Topologies.parse(drawing, now);
+        servers = FakeServers.of(topology);
+        watch.look(topology.member(key(server)).orElseThrow().observation());
+        return servers.server(server).calls().stream()
+                .filter(call -> !call.equals("probe"))
+                .toList();
     }
 
-    private String lastStep(String uid) {
-        List<RecoveryStep> steps = log.state().recoveries().stepsOf(uid);
-        return steps.get(steps.size() - 1).message();
-    }
-
-    @Test
-    void oneThatDoesNotReplicateIsClosedAndItsClientsStayAway() {
-        String uid = replaced(RecoveryKind.PRIMARY);
-        assertThat(callsOnReturn("""
-                db2 primary
-                db1
-                """)).containsExactly("setReadOnly true");
-        assertThat(lastStep(uid)).contains("came back writable and was closed for writes; rejoin places it");
-        assertThat(awaited)
-                .as("looked out for until it is back")
-                .containsExactly(Set.of(Topologies.key("db1")), Set.of());
+    private State state(String server) {
+        return log.state().recoveries().servers().of(key(server)).orElseThrow().state();
     }
 
     @Test
-    void aCandidateThatFellSilentWhileItWasOpenedIsClosedToo() {
-        String uid = new PastRecoveries(log).recovered(RecoveryKind.PRIMARY, "db1", "db2", "db3");
-        String drawing = """
-                db2 primary
-                db3
-                """;
-        assertThat(callsOnReturn("db3", drawing)).as("a replica that was lost").isEmpty();
-        log.propose(new RecordSteps(
-                uid,
-                List.of(new RecordSteps.Step(
-                        now,
-                        "db3:3306 fell silent while it was being promoted, and may take writes: it is fenced, too"))));
-        assertThat(callsOnReturn("db3", drawing)).containsExactly("setReadOnly true");
-        assertThat(lastStep(uid)).startsWith("db3:3306 came back writable and was closed for writes");
+    void theFenceOutlastsAcknowledgementTimeAndLeader() {
+        past.recovered("db1", "db2");
+        assertThat(probe("db1", WRITABLE)).isEqualTo(FENCES);
+        assertThat(probe("db1", READ_ONLY)).isEmpty();
+        log.propose(new Acknowledge(new Acknowledge.Scope(Acknowledge.Scope.Kind.ALL, ""), "ann", "seen", now));
+        now = now.plus(Duration.ofDays(400));
+
+        log.lead(new Leadership(false, 2, Optional.of("n2")));
+        assertThat(probe("db1", WRITABLE)).as("a follower does not act").isEmpty();
+        log.lead(new Leadership(true, 3, Optional.of("n1")));
+        watch = newWatch(Duration.ofHours(24));
+
+        assertThat(probe("db1", WRITABLE)).isEqualTo(FENCES);
+        assertThat(state("db1")).isEqualTo(State.FENCED);
+        assertThat(awaited).containsExactly(key("db1"));
     }
 
     @Test
-    void whatItsRecoveryHasClosedMeanwhileIsNotSaidToHaveBeenReadOnly() {
-        String uid = new PastRecoveries(log).recovered(RecoveryKind.PRIMARY, "db1", "db2");
-        log.propose(
-                new RecordSteps(uid, List.of(new RecordSteps.Step(now, "db1:3306: make it super-read-only: 330 ms"))));
-        assertThat(callsOnReturn("""
-                db2 primary
-                db1 read-only
-                """)).isEmpty();
-        assertThat(lastStep(uid))
-                .isEqualTo("db1:3306 came back and was closed for writes; rejoin places it below its successor");
+    void aServerThatReturnsAfterDaysIsFenced() {
+        past.recovered("db1", "db2");
+        probe("db1", "db2 primary\ndb1 refused");
+        now = now.plus(Duration.ofDays(3));
+        assertThat(probe("db1", WRITABLE)).isEqualTo(FENCES);
     }
 
     @Test
-    void oneOfTwoReplicatesByItselfAndMayBeRead() {
-        String uid = replaced(RecoveryKind.CO_PRIMARY);
-        assertThat(callsOnReturn("""
-                db2 primary
-                + db1 read-only
-                """)).containsExactly("setReadOnly true", "turnAway false");
-        assertThat(lastStep(uid)).isEqualTo("db1:3306 came back as a replica of db2:3306; its clients may read again");
+    void aReleasedServerIsLeftWritable() {
+        past.recovered("db1", "db2");
+        probe("db1", READ_ONLY);
+        log.propose(writer.release(key("db1")).orElseThrow());
+        assertThat(probe("db1", WRITABLE)).isEmpty();
+        assertThat(awaited).isEmpty();
+    }
+
+    @Test
+    void zeroHoursDisablesEnforcement() {
+        watch = newWatch(Duration.ZERO);
+        probe("db1", WRITABLE);
+        past.recovered("db1", "db2");
+        assertThat(probe("db1", WRITABLE)).isEmpty();
+    }
+
+    @Test
+    void aHalfPromotedCandidateIsFencedButALostReplicaIsNot() {
+        String uid = past.begun(RecoveryKind.PRIMARY, "db1");
+        log.propose(writer.change(uid, key("db3"), Event.FENCE, "any wording"));
+        past.ended(uid, "db2", "db3", "db4");
+        assertThat(probe("db3", "db2 primary\ndb3")).isEqualTo(FENCES);
+        assertThat(probe("db4", "db2 primary\ndb4")).isEmpty();
+    }
+
+    @Test
+    void offlineModeEndsOnlyWithTheRejoin() {
+        String uid = past.begun(RecoveryKind.CO_PRIMARY, "db1");
+        log.propose(writer.change(uid, key("db1"), Event.OFFLINE_MODE, ""));
+        past.ended(uid, "db2");
+        assertThat(probe("db1", "db2 primary\n+ db1 writable")).isEqualTo(FENCES);
+        assertThat(probe("db1", "db2 primary\n+ db1 read-only")).containsExactly("turnAway false");
+        assertThat(state("db1")).isEqualTo(State.REJOINED);
+    }
+
+    @Test
+    void aReplicaOfTheFencedServerHasNotRejoined() {
+        past.recovered("db1", "db2", "db3");
+        probe("db1", READ_ONLY + "\n+ db3");
+        probe("db3", READ_ONLY + "\n+ db3");
+        assertThat(state("db3")).isEqualTo(State.LOST);
+        assertThat(state("db1")).isEqualTo(State.FENCED);
+    }
+
+    @Test
+    void aManualRebuildEndsFenceAndDowntimeBeforeTheSuccessorIsPolled() {
+        past.recovered("db1", "db2");
+        log.propose(new NoteChange.BeginDowntime(
+                new Downtime(key("db1"), "quorate", Downtime.LOST_IN_RECOVERY, NOW, NOW.plusSeconds(3600))));
+        probe("db2", READ_ONLY);
+        assertThat(probe("db1", "db1 primary\n+ db2")).isEmpty();
+        assertThat(state("db1")).isEqualTo(State.RELEASED);
+        assertThat(log.state().notes().downtimes()).isEmpty();
+    }
+
+    @Test
+    void aRebuiltPrimaryThatHasDiedIsReleasedSoThatItCanFailOver() {
+        past.recovered("db1", "db2");
+        probe("db2", "db1 primary refused\n+ db2 io-connecting");
+        assertThat(state("db1")).isEqualTo(State.RELEASED);
+    }
+
+    @Test
+    void theChannelThatACoPrimaryKeptIsNoRebuild() {
+        past.recovered(RecoveryKind.CO_PRIMARY, "db1", "db2");
+        assertThat(probe("db1", "db1 primary\n+ db2 writable")).isEqualTo(FENCES);
+    }
+
+    @Test
+    void aSwitchoverInProgressIsToleratedButARestartIsNot() {
+        past.recovered("db1", "db2");
+        probe("db1", "db2 primary\ndb1 read-only uptime=60s");
+        assertThat(probe("db1", "db2 read-only\ndb1 uptime=65s")).isEmpty();
+        assertThat(probe("db1", "db2 primary\ndb1 uptime=70s")).isEqualTo(FENCES);
+        assertThat(probe("db1", "db2 read-only\ndb1 uptime=1s")).isEqualTo(FENCES);
+    }
+
+    @Test
+    void aRolledBackFailoverFencesNothing() {
+        String uid = past.begun(RecoveryKind.PRIMARY, "db1");
+        probe("db1", "db1 primary\n+ db2");
+        log.propose(new RecoveryChange.RecordUndertaking(
+                uid, 1, new RecoveryRecord.Undertaking(List.of(), Optional.of(key("db2")))));
+        assertThat(probe("db1", "db1 primary\n+ db2")).isEmpty();
+        past.ended(uid, "");
+        assertThat(probe("db1", "db1 primary\n+ db2")).isEmpty();
+        assertThat(log.state().recoveries().servers().all()).noneMatch(ServerStatus::isOpen);
+    }
+
+    @Test
+    void aPromotionWhoseResultWasNeverCommittedStillFences() {
+        String uid = past.begun(RecoveryKind.PRIMARY, "db1");
+        log.propose(new RecoveryChange.RecordUndertaking(
+                uid, 1, new RecoveryRecord.Undertaking(List.of(), Optional.of(key("db2")))));
+        log.limitFormat(Formats.V2);
+        probe("db2", WRITABLE);
+        log.propose(new RecoveryChange.AbandonRecovery(uid, "the leader died", now));
+        probe("db1", WRITABLE);
+        assertThat(probe("db1", WRITABLE)).isEqualTo(FENCES);
+    }
+
+    @Test
+    void anUpgradeDoesNotFenceServersThatWereBackInUse() {
+        String uid = past.recovered("db1", "db2");
+        log.propose(new RecordSteps(uid, List.of(new RecordSteps.Step(NOW, "db1:3306 came back read-only"))));
+        past.recovered("db5", "db6");
+        assertThat(probe("db1", WRITABLE)).isEmpty();
+        now = now.plus(Duration.ofDays(2));
+        assertThat(probe("db5", "db6 primary\ndb5")).isEmpty();
+        assertThat(List.of(state("db1"), state("db5"))).containsOnly(State.RELEASED);
+    }
+
+    @Test
+    void thePrimaryOfAnotherClusterAtTheSameAddressIsNotFenced() {
+        past.recovered("db1", "db2");
+        String uuid = "00000000-0000-0000-0000-00000000000";
+        String successor = "db2 primary gtid=" + uuid + "1:1-9," + uuid + "2:1-5\n";
+        assertThat(probe("db1", successor + "db1 gtid=" + uuid + "1:1-12\n+ db7"))
+                .isEqualTo(FENCES);
+        assertThat(probe("db1", successor + "db1 gtid=" + uuid + "7:1-12\n+ db7"))
+                .isEmpty();
     }
 }

@@ -25,6 +25,6 @@ public record QuarantinedDocument(
                 found.own().toLine(),
                 found.own().count(),
                 found.isReadOnly(),
-                found.recovery().uid());
+                found.recoveryUid());
     }
 }

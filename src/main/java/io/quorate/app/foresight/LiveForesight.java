@@ -133,7 +133,10 @@ public final class LiveForesight implements Foresight {
                         cluster.alias(),
                         cluster.domain(),
                         cluster.diagnoses(),
-                        new RecoveryGate.Facts(history.areDisabled(), history.recoveries()),
+                        new RecoveryGate.Facts(
+                                history.areDisabled(),
+                                history.recoveries(),
+                                history.servers().byKey()),
                         leader(),
                         now),
                 (topology, failed) -> GroupNeighbours.added(topology, failed, readModel.view()));

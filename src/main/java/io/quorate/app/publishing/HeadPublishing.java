@@ -41,6 +41,7 @@ public final class HeadPublishing implements AutoCloseable {
 
     private static final Logger LOG = LoggerFactory.getLogger(HeadPublishing.class);
     private static final Duration EVERY = Duration.ofMinutes(1);
+    private static final Duration CHANGE_CHECK = Duration.ofSeconds(1);
     private static final Duration FIRST = Duration.ofSeconds(15);
     private static final Duration UNTIL_CONFIRMED = Duration.ofMillis(50);
     private static final int SERIES_BYTES = 4;
@@ -91,6 +92,8 @@ public final class HeadPublishing implements AutoCloseable {
         subscriptions.add(log.onLeadership(this::leads));
         var unused =
                 timer.scheduleWithFixedDelay(this::tick, FIRST.toMillis(), EVERY.toMillis(), TimeUnit.MILLISECONDS);
+        var unusedToo = timer.scheduleWithFixedDelay(
+                this::submitChanged, CHANGE_CHECK.toMillis(), CHANGE_CHECK.toMillis(), TimeUnit.MILLISECONDS);
         leads(log.leadership());
     }
 
@@ -182,6 +185,12 @@ public final class HeadPublishing implements AutoCloseable {
                         LOG.warn("the key-value store has no name yet, nothing is published: {}", failure.getMessage());
                     }
                 });
+    }
+
+    private void submitChanged() {
+        if (log.leadership().isLeader()) {
+            attempt(submission::submitChanged);
+        }
     }
 
     private void tick() {

@@ -14,6 +14,7 @@ import io.quorate.statemachine.FormerNames;
 import io.quorate.statemachine.KeyValueChange.Condition;
 import io.quorate.statemachine.KeyValueChange.WriteKeyValues;
 import io.quorate.statemachine.KeyValues;
+import io.quorate.statemachine.ServerStatuses;
 import java.util.Collection;
 import java.util.List;
 import java.util.Map;
@@ -27,8 +28,9 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Brings the group's own store up to date with the heads that this node sees. It is cautious, for a wrong head is worse
- * than an old one: it writes over a head only if it sees that one alive and not writable, or not at all any more; never
- * while a recovery runs; and only what nobody wrote meanwhile.
+ * than an old one: it writes over a head only if it sees that one alive and not writable, or not at all any more, or
+ * if the cluster is recorded under its new primary. It never publishes a fenced server, never writes during a recovery, and
+ * never overwrites a concurrent write.
  */
 final class HeadSubmission {
 
@@ -51,19 +53,51 @@ final class HeadSubmission {
 
     /** All clusters. */
     void submit() {
+        submit(false);
+    }
+
+    /** Only clusters whose key names another server. Cheap when there are none. */
+    void submitChanged() {
+        submit(true);
+    }
+
+    private void submit(boolean isOnlyChanged) {
         // The state first: what is written after it makes the write conditional on it fail.
         ClusterState state = log.state();
         FleetView view = readModel.view();
+        ServerStatuses statuses = state.recoveries().servers();
         for (ClusterView cluster : view.clusters()) {
-            Optional<InstanceKey> head = head(cluster);
-            if (head.isPresent() && mayReplace(head.get(), cluster, view, state)) {
-                write(prefix + cluster.alias(), head.get(), state.keyValues());
-                state.keyValues().get(prefix + cluster.alias()).stream()
-                        .filter(former -> !former.equals(head.get().toString()))
-                        .flatMap(former -> FormerNames.keys(state, prefix, former, cluster.alias()).stream())
-                        .forEach(key -> write(key, head.get(), state.keyValues()));
-            }
+            Optional<String> published = state.keyValues().get(prefix + cluster.alias());
+            head(cluster, published, statuses)
+                    .filter(head -> !isOnlyChanged
+                            || published
+                                    .filter(name -> !name.equals(head.toString()))
+                                    .isPresent())
+                    .filter(head -> ownsAlias(cluster, view) && mayReplace(head, cluster, view, state))
+                    .ifPresent(head -> publish(head, cluster, published, state));
         }
+    }
+
+    /** A cluster without an alias gets a new key with each primary; the keys of its earlier names follow. */
+    private void publish(InstanceKey head, ClusterView cluster, Optional<String> published, ClusterState state) {
+        write(prefix + cluster.alias(), head, state.keyValues());
+        Stream<String> formers = published.isPresent()
+                ? published.stream()
+                : recordedMembers(cluster, state)
+                        .map(InstanceKey::toString)
+                        .filter(name -> state.keyValues().get(prefix + name).isPresent());
+        formers.filter(former -> !former.equals(head.toString()))
+                .flatMap(former -> FormerNames.keys(state, prefix, former, cluster.alias()).stream())
+                .forEach(key -> write(key, head, state.keyValues()));
+    }
+
+    private static Stream<InstanceKey> recordedMembers(ClusterView cluster, ClusterState state) {
+        return state.clusters().named(cluster.name()).stream().flatMap(entry -> entry.members().stream());
+    }
+
+    /** Several clusters can match one pattern of {@code ClusterNameToAlias}. */
+    private static boolean ownsAlias(ClusterView cluster, FleetView view) {
+        return view.clusterByAlias(cluster.alias()).map(ClusterView::name).equals(Optional.of(cluster.name()));
     }
 
     /** Adds the addresses that a recovery has left out. */
@@ -81,9 +115,17 @@ final class HeadSubmission {
         }
     }
 
-    private static Optional<InstanceKey> head(ClusterView cluster) {
+    /** A read-only primary is published only in place of a server that has become its replica. */
+    private static Optional<InstanceKey> head(
+            ClusterView cluster, Optional<String> published, ServerStatuses statuses) {
+        boolean isDemoted = published
+                .flatMap(text -> InstanceKey.parse(text, 0))
+                .flatMap(cluster::member)
+                .filter(former -> former.isReplicating() && !former.isCoPrimary() && !isWritable(former))
+                .isPresent();
         return cluster.topology().heads().stream()
-                .filter(HeadSubmission::isWritable)
+                .filter(head -> !statuses.isFenced(head.key()))
+                .filter(head -> isWritable(head) || (isDemoted && head.isLastCheckValid()))
                 .findFirst()
                 .map(Member::key);
     }
@@ -106,7 +148,10 @@ final class HeadSubmission {
             return true;
         }
         Optional<Member> former = InstanceKey.parse(published.get(), 0).flatMap(view::member);
-        boolean isOut = former.isEmpty() || (former.get().isLastCheckValid() && !isWritable(former.get()));
+        boolean isOut = former.isEmpty()
+                || (former.get().isLastCheckValid() && !isWritable(former.get()))
+                || (!former.get().isCoPrimary()
+                        && recordedMembers(cluster, state).anyMatch(former.get().key()::equals));
         if (isOut) {
             disputes.remove(cluster.alias());
         } else if (!head.equals(disputes.put(cluster.alias(), head))) {

@@ -69,6 +69,10 @@ final class RecoveryKeys {
                     .from(Origin.QUORATE)
                     .says("A replica that receives nothing, though its source writes and both threads run (see"
                             + " `StuckReplicaSeconds`), is made to connect anew; otherwise it is only reported."),
+            flag("RecoverWritableReplicas", false)
+                    .from(Origin.QUORATE)
+                    .says(
+                            "Set a writable replica read-only while its primary is writable; otherwise it is only reported."),
             flag("CoMasterRecoveryMustPromoteOtherCoMaster", true)
                     .says("Only the other co-primary may replace a dead co-primary."),
             flag("ApplyMySQLPromotionAfterMasterFailover", true)
@@ -106,8 +110,8 @@ final class RecoveryKeys {
                     .from(Origin.QUORATE)
                     .restart()
                     .says(
-                            "A primary that was replaced and comes back within this time is made read-only when it is seen,"
-                                    + " once; 0 = never."),
+                            "How long after a failover `AutomaticRejoin` applies. The fence of the old primary does not expire;"
+                                    + " with 0, it is set read-only only if it returns within a minute."),
             word("AutomaticRejoin", "never", "never", "attach", "clone")
                     .from(Origin.QUORATE)
                     .says("What becomes of a primary that was replaced, and of replicas that were lost, when they come"
@@ -115,8 +119,8 @@ final class RecoveryKeys {
                             + " their own; `clone`: the same, and where they cannot, DELETE ALL THEIR DATA, those"
                             + " transactions included, and copy those of the new primary (MySQL's clone plugin)."),
             count("MasterFailoverLostInstancesDowntimeMinutes", 525_600)
-                    .says("Downtime given to the dead primary and to lost replicas; 0 = none. When absent a year, as"
-                            + " the old programs always did."),
+                    .says("Downtime given to the dead primary and to lost replicas; 0 or absent = a year, as in"
+                            + " orchestrator."),
             count("PostponeReplicaRecoveryOnLagMinutes", 0)
                     .says("Replicas that lag, or are delayed on purpose, by more than this are moved last; 0 = none."),
             hostPatterns("PromotionIgnoreHostnameFilters").says("Servers that are never promoted."),

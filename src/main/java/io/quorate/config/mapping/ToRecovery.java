@@ -63,7 +63,8 @@ public final class ToRecovery {
     private static RecoveryPolicy.Lost lost(Configuration c, String owner) {
         return new RecoveryPolicy.Lost(
                 c.flag("DetachLostReplicasAfterMasterFailover"),
-                c.duration("MasterFailoverLostInstancesDowntimeMinutes"),
+                unlessZero(c.duration("MasterFailoverLostInstancesDowntimeMinutes"))
+                        .orElse(RecoveryPolicy.Lost.DEFAULT.downtime()),
                 owner,
                 c.duration("InstanceBulkOperationsWaitTimeoutSeconds"),
                 unlessZero(c.duration("PostponeReplicaRecoveryOnLagMinutes")),
@@ -82,6 +83,7 @@ public final class ToRecovery {
                 c.flag("CoMasterRecoveryMustPromoteOtherCoMaster"),
                 c.flag("RecoverNonWriteableMaster"),
                 c.flag("ReconnectStuckReplicas"),
+                c.flag("RecoverWritableReplicas"),
                 ToOperations.policy(c));
     }
 

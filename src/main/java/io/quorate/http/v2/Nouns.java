@@ -19,6 +19,7 @@ public final class Nouns {
         all.addAll(new ForesightNouns(finding, ports).endpoints());
         all.addAll(new InstanceNouns(finding, settings).endpoints());
         all.addAll(new QuarantineNouns(finding, ports).endpoints());
+        all.addAll(new FenceResource(finding, changes, ports).endpoints());
         all.addAll(new DiscoveryNouns(finding, changes, ports, settings).endpoints());
         all.addAll(new NoteNouns(finding, changes, ports).endpoints());
         all.addAll(new NamingNouns(finding, changes, settings.registering()).endpoints());

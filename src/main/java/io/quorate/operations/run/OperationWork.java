@@ -2,6 +2,7 @@ package io.quorate.operations.run;
 
 import io.quorate.model.InstanceKey;
 import io.quorate.model.Member;
+import io.quorate.model.ServerStatus;
 import io.quorate.model.Topology;
 import io.quorate.operations.plan.Concern;
 import io.quorate.operations.plan.OnOneServer;
@@ -150,7 +151,13 @@ final class OperationWork {
 
     private Set<InstanceKey> turnedAway() {
         RecoveryHistory history = with.log().state().recoveries();
-        return operation.returning().filter(key -> TurnedAway.isSo(key, history)).stream()
+        return operation
+                .returning()
+                .filter(key -> history.servers()
+                        .of(key)
+                        .filter(status -> status.has(ServerStatus.Mark.OFFLINE_MODE))
+                        .isPresent())
+                .stream()
                 .collect(Collectors.toSet());
     }
 
@@ -203,12 +210,17 @@ final class OperationWork {
         }
         LOG.info("operation begins [operation={}]", operation.describe());
         Fence fence = tenure.and(locks).and(new RecoveryWatch(with.log(), fresh));
-        return new PlanExecutor(lines, with.operationIo(), with.clock(), new TagDiary(with, fresh))
-                .run(ready.plan(), fence, step -> LOG.info("operation [{}] {}", operation.name(), step.describe()))
+        ReturnToService service = new ReturnToService(with.log(), with.clock());
+        return service.before(ready.plan(), operation)
+                .thenCompose(released -> new PlanExecutor(
+                                lines, with.operationIo(), with.clock(), new TagDiary(with, fresh))
+                        .run(
+                                ready.plan(),
+                                fence,
+                                step -> LOG.info("operation [{}] {}", operation.name(), step.describe())))
                 .thenApply(report -> new OperationReport.Ended(operation, ready.prediction(), report))
                 .thenCompose(ended -> new AliasHandOver(with).after(ended).thenApply(done -> ended))
-                .thenCompose(
-                        ended -> new ReturnToService(with.log()).after(ended).thenApply(done -> ended))
+                .thenCompose(ended -> service.after(ended).thenApply(done -> ended))
                 .thenCompose(ended -> swapped(ended, fresh).handle((told, failure) -> ended));
     }
 

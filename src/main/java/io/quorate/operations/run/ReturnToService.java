@@ -2,23 +2,68 @@ package io.quorate.operations.run;
 
 import io.quorate.log.ReplicatedLog;
 import io.quorate.model.Downtime;
+import io.quorate.model.InstanceKey;
+import io.quorate.model.ServerStatus;
+import io.quorate.model.ServerStatus.Event;
+import io.quorate.operations.plan.Operation;
+import io.quorate.operations.plan.Plan;
+import io.quorate.operations.plan.Step;
 import io.quorate.operations.run.OperationReport.Ended;
 import io.quorate.statemachine.NoteChange.EndDowntime;
+import java.time.InstantSource;
+import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 
-/** A server that a recovery had left behind replicates again: the downtime that the recovery gave it is over. */
-record ReturnToService(ReplicatedLog log) {
+/** Updates the status of a server that an operation puts back into service. */
+record ReturnToService(ReplicatedLog log, InstantSource clock) {
 
-    /** Completes, never exceptionally, when that is agreed on, or cannot be. Downtimes that people gave stay. */
+    /** The fences that the plan ends: asking Quorate to make a server writable releases its fence. */
+    private List<ServerStatus> releasedBy(Plan plan) {
+        return plan.stages().stream()
+                .flatMap(stage -> stage.strands().stream())
+                .flatMap(strand -> strand.steps().stream())
+                .filter(step -> step instanceof Step.SetReadOnly set && !set.readOnly())
+                .flatMap(step -> log.state().recoveries().servers().fenceOf(step.key()).stream())
+                .distinct()
+                .toList();
+    }
+
+    /** Commits those releases. The plan must not run if this fails. */
+    CompletionStage<?> before(Plan plan, Operation operation) {
+        return CompletableFuture.allOf(releasedBy(plan).stream()
+                .map(status -> new StatusWriter(log, clock)
+                        .commit(
+                                status,
+                                Event.RELEASED,
+                                status.key() + " is no longer fenced: an operator asked to " + operation.describe())
+                        .toCompletableFuture())
+                .toArray(CompletableFuture[]::new));
+    }
+
+    /** Records a rejoin and ends the downtime that the recovery set. Never fails: the next probe records it otherwise. */
     CompletionStage<Void> after(Ended ended) {
         return ended.operation()
                 .returning()
                 .filter(key -> ended.isDone())
-                .map(key -> log.state().notes().downtimes().get(key))
-                .filter(Downtime::isLostInRecovery)
-                .<CompletionStage<Void>>map(
-                        lost -> log.propose(new EndDowntime(lost.key())).handle((outcome, failure) -> null))
+                .<CompletionStage<Void>>map(key -> rejoined(key, ended).handle((outcome, failure) -> null))
                 .orElseGet(() -> CompletableFuture.completedFuture(null));
+    }
+
+    private CompletionStage<?> rejoined(InstanceKey key, Ended ended) {
+        Optional<ServerStatus> open = log.state().recoveries().servers().of(key).filter(ServerStatus::isOpen);
+        if (open.isPresent()) {
+            InstanceKey source = ended.prediction()
+                    .sources()
+                    .getOrDefault(key, Optional.empty())
+                    .orElse(open.get().primary());
+            return new StatusWriter(log, clock)
+                    .commit(open.get(), Event.REJOINED, key + " rejoined: it replicates from " + source);
+        }
+        Downtime downtime = log.state().notes().downtimes().get(key);
+        return downtime != null && downtime.isLostInRecovery()
+                ? log.propose(new EndDowntime(key))
+                : CompletableFuture.completedFuture(null);
     }
 }

@@ -12,6 +12,7 @@ import io.quorate.statemachine.RecoveryChange.SetServerStatus;
 import io.quorate.statemachine.StatusMigration;
 import java.time.Duration;
 import java.time.InstantSource;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
@@ -36,15 +37,43 @@ public record StatusWriter(ReplicatedLog log, InstantSource clock) {
         return commit(() -> change(uid, key, event, message), Tenure.now(log), ATTEMPTS);
     }
 
-    /** Changes an existing status. A server that rejoins or is released also loses the downtime that its recovery set. */
+    /** Changes an existing status. A server that rejoins also loses the downtime that its recovery set. */
     public CompletionStage<Outcome> commit(ServerStatus status, ServerStatus.Event event, String message) {
-        Downtime downtime = log.state().notes().downtimes().get(status.key());
-        boolean isBack = event == ServerStatus.Event.REJOINED || event == ServerStatus.Event.RELEASED;
+        return event == ServerStatus.Event.REJOINED
+                ? returnToService(status, event, message)
+                : commit(status.recoveryUid(), status.key(), event, message);
+    }
+
+    /** Ends the downtime that the recovery set, then changes the status. */
+    public CompletionStage<Outcome> returnToService(ServerStatus status, ServerStatus.Event event, String message) {
+
         // The downtime goes first: if the leader dies in between, the open status makes the next leader repeat both.
-        CompletionStage<Outcome> first = isBack && downtime != null && downtime.isLostInRecovery()
-                ? log.propose(new NoteChange.EndDowntime(status.key()))
-                : CompletableFuture.completedFuture(Outcome.done());
+        CompletionStage<Outcome> first = endOfDowntime(status.key())
+                .map(log::propose)
+                .orElseGet(() -> CompletableFuture.completedFuture(Outcome.done()));
         return first.thenCompose(ended -> commit(status.recoveryUid(), status.key(), event, message));
+    }
+
+    /**
+     * An operator's release of a fence; empty if the server is not fenced. The downtime that the recovery set stays, so that a
+     * server released for inspection is not failed over.
+     */
+    public Optional<Change> release(InstanceKey key) {
+        return log.state()
+                .recoveries()
+                .servers()
+                .fenceOf(key)
+                .map(status -> change(
+                        status.recoveryUid(),
+                        key,
+                        ServerStatus.Event.RELEASED,
+                        key + " is no longer fenced: released by an operator"));
+    }
+
+    private Optional<Change> endOfDowntime(InstanceKey key) {
+        return Optional.ofNullable(log.state().notes().downtimes().get(key))
+                .filter(Downtime::isLostInRecovery)
+                .map(downtime -> new NoteChange.EndDowntime(key));
     }
 
     private CompletionStage<Outcome> commit(Supplier<Change> change, Tenure tenure, int attempts) {

@@ -1,9 +1,11 @@
 package io.quorate.recovery.plan;
 
 import io.quorate.model.FailureSummary;
+import io.quorate.model.InstanceKey;
 import io.quorate.model.Member;
 import io.quorate.model.RecoveryKind;
 import io.quorate.model.RecoveryRecord;
+import io.quorate.model.ServerStatus;
 import io.quorate.model.Topology;
 import io.quorate.recovery.plan.gate.Check;
 import io.quorate.recovery.plan.gate.Gate;
@@ -11,6 +13,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 
 /**
@@ -40,7 +43,12 @@ public final class RecoveryGate {
     }
 
     /** What the group of nodes agrees on. */
-    public record Facts(boolean areDisabled, List<RecoveryRecord> recoveries) {
+    public record Facts(boolean areDisabled, List<RecoveryRecord> recoveries, Map<InstanceKey, ServerStatus> servers) {
+
+        /** No server has a status. */
+        public Facts(boolean areDisabled, List<RecoveryRecord> recoveries) {
+            this(areDisabled, recoveries, Map.of());
+        }
 
         public Facts {
             recoveries = List.copyOf(recoveries);
@@ -56,7 +64,8 @@ public final class RecoveryGate {
                             areDisabled,
                             recoveries.stream()
                                     .filter(r -> !r.isRunning() || r.kind().replacesHead())
-                                    .toList())
+                                    .toList(),
+                            servers)
                     : this;
         }
     }
@@ -191,10 +200,20 @@ public final class RecoveryGate {
                 : Check.pass(Gate.MAINTENANCE, failure.key() + " is not in maintenance", "begin-maintenance");
     }
 
-    /** Whoever was replaced is no primary that should take writes. */
+    /** A recovery of a fenced server would create a second primary. */
     private Check replaced() {
+        Optional<ServerStatus> status = Optional.ofNullable(facts.servers().get(failure.key()));
+        if (status.filter(ServerStatus::isFenced).isPresent()) {
+            return Check.fail(
+                    Gate.REPLACED,
+                    failure.key() + " is fenced; the primary is " + status.get().primary(),
+                    "",
+                    "quorate-client rejoin " + failure.key() + ", or quorate-client release-fence " + failure.key());
+        }
+        boolean isPrimaryAgain =
+                status.filter(known -> known.primary().equals(known.key())).isPresent();
         Optional<RecoveryRecord> last = facts.recoveries().stream()
-                .filter(r -> kind.kind() == RecoveryKind.WRITABILITY)
+                .filter(r -> kind.kind() == RecoveryKind.WRITABILITY && !isPrimaryAgain)
                 .filter(r -> r.kind().replacesHead() && r.successor().isPresent())
                 .filter(r -> r.failure().key().equals(failure.key()) || promoted(r))
                 .max(Comparator.comparingLong(RecoveryRecord::id))

@@ -307,28 +307,38 @@ public record RecoveryPolicy(
      * @param opensPrimary {@code RecoverNonWriteableMaster}: a primary that is read-only is made writable
      * @param reconnectsStuck {@code ReconnectStuckReplicas}: a replica whose connection is dead without its knowing is made
      *     to connect anew
+     * @param repairsWritableReplicas {@code RecoverWritableReplicas}: a writable replica is set read-only
      * @param moves how replicas are moved and semi-sync is balanced, as on an operator's command
      */
     public record Others(
-            boolean onlyOtherCoPrimary, boolean opensPrimary, boolean reconnectsStuck, OperationPolicy moves) {
+            boolean onlyOtherCoPrimary,
+            boolean opensPrimary,
+            boolean reconnectsStuck,
+            boolean repairsWritableReplicas,
+            OperationPolicy moves) {
 
         /** With stuck replicas only reported. */
         public Others(boolean onlyOtherCoPrimary, boolean opensPrimary, OperationPolicy moves) {
-            this(onlyOtherCoPrimary, opensPrimary, false, moves);
+            this(onlyOtherCoPrimary, opensPrimary, false, false, moves);
         }
 
         public static final Others DEFAULT = new Others(true, false, OperationPolicy.DEFAULTS);
 
         public Others openingPrimary(boolean isWanted) {
-            return new Others(onlyOtherCoPrimary, isWanted, reconnectsStuck, moves);
+            return new Others(onlyOtherCoPrimary, isWanted, reconnectsStuck, repairsWritableReplicas, moves);
         }
 
         public Others with(SemiSyncRule rule) {
-            return new Others(onlyOtherCoPrimary, opensPrimary, reconnectsStuck, moves.with(rule));
+            return new Others(
+                    onlyOtherCoPrimary, opensPrimary, reconnectsStuck, repairsWritableReplicas, moves.with(rule));
         }
 
         public Others reconnectingStuck(boolean isWanted) {
-            return new Others(onlyOtherCoPrimary, opensPrimary, isWanted, moves);
+            return new Others(onlyOtherCoPrimary, opensPrimary, isWanted, repairsWritableReplicas, moves);
+        }
+
+        public Others repairingWritableReplicas(boolean isWanted) {
+            return new Others(onlyOtherCoPrimary, opensPrimary, reconnectsStuck, isWanted, moves);
         }
     }
 }

@@ -7,6 +7,7 @@ import io.quorate.model.InstanceKey;
 import io.quorate.model.Member;
 import io.quorate.recovery.plan.RecoveryPolicy;
 import io.quorate.statemachine.Change;
+import io.quorate.statemachine.ClusterBook;
 import io.quorate.statemachine.ClusterChange.Follow;
 import io.quorate.statemachine.FormerNames;
 import io.quorate.statemachine.NoteChange.BeginDowntime;
@@ -49,7 +50,10 @@ public final class Aftermath {
     public List<Change> ofExchange(InstanceKey successor, Surroundings with) {
         List<Change> changes = new ArrayList<>();
         changes.add(publication(with, successor));
-        changes.add(new Follow(assignment.failure().clusterName(), successor.toString(), alias(successor)));
+        ClusterBook book = with.log().state().clusters();
+        String name = assignment.failure().clusterName();
+        String recorded = name.equals(assignment.topology().name()) ? book.recordedName(assignment.topology()) : name;
+        changes.add(new Follow(recorded, successor.toString(), alias(successor)));
         changes.add(new EndDowntime(successor));
         String domain = assignment.failure().clusterDomain();
         if (!domain.isEmpty()) {

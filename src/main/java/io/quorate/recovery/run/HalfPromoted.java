@@ -1,30 +1,30 @@
 package io.quorate.recovery.run;
 
 import io.quorate.model.InstanceKey;
-import io.quorate.model.RecoveryRecord;
-import io.quorate.model.RecoveryStep;
-import java.util.List;
+import io.quorate.model.ServerStatus;
+import io.quorate.operations.plan.Plan;
+import io.quorate.operations.run.StatusWriter;
 
-/**
- * Candidates that fell silent while they were being opened: nobody knows whether they take writes. Nobody was told of
- * them either, so that another server is promoted; what may come of the first is the same as of a primary that hangs, and
- * it is fenced in the same way. That there is one is a step of its recovery, so that all nodes know whom to expect.
- */
-public final class HalfPromoted {
-
-    private static final String WORDS =
-            " fell silent while it was being promoted, and may take writes: it is fenced, too";
+/** A candidate that became unreachable during its promotion may be writable, so it is fenced like the failed primary. */
+final class HalfPromoted {
 
     private HalfPromoted() {}
 
     static String step(InstanceKey candidate) {
-        return candidate + WORDS;
+        return candidate + " became unreachable during promotion and may be writable; fencing it";
     }
 
-    /** @param steps of the recovery */
-    public static List<InstanceKey> of(RecoveryRecord recovery, List<RecoveryStep> steps) {
-        return recovery.result().map(RecoveryRecord.Result::lostReplicas).orElse(List.of()).stream()
-                .filter(lost -> steps.stream().anyMatch(step -> step.message().equals(step(lost))))
-                .toList();
+    /** Commits the fence, then applies it in the background. The log orders it before the promotion of another candidate. */
+    static void fence(Workplace place, InstanceKey candidate, Plan fencing) {
+        Surroundings with = place.with();
+        var unused = new StatusWriter(with.log(), with.clock())
+                .commit(place.assignment().uid(), candidate, ServerStatus.Event.FENCE, step(candidate))
+                .whenComplete((outcome, failure) -> {
+                    if (failure != null) {
+                        place.record("Failed to store the fence of " + candidate
+                                + "; check that it is read-only when it returns: " + failure.getMessage());
+                    }
+                    OldPrimary.close(with, fencing, place.tenure(), place::record);
+                });
     }
 }

@@ -1,7 +1,9 @@
 package io.quorate.recovery.run;
 
+import io.quorate.model.ServerStatus;
 import io.quorate.operations.plan.Plan;
 import io.quorate.operations.run.PlanReport;
+import io.quorate.operations.run.StatusWriter;
 import io.quorate.recovery.plan.DeadPrimaryPlanner;
 import io.quorate.recovery.plan.PrimaryFailure;
 import java.util.Optional;
@@ -69,13 +71,17 @@ final class LivingPrimary {
 
     private CompletionStage<Optional<String>> turnAway(PrimaryFailure failure) {
         areClientsTurnedAway = true;
-        return place.run(planner.turnAway(failure)).thenApply(turned -> {
-            hasObeyed = turned.failures().isEmpty();
-            return hasObeyed
-                    ? Optional.empty()
-                    : Optional.of(failure.failed() + " cannot write, but answers, and could neither be closed nor"
-                            + " its clients be turned away; so nobody is promoted");
-        });
+        return new StatusWriter(place.with().log(), place.with().clock())
+                .commit(place.assignment().uid(), failure.failed(), ServerStatus.Event.OFFLINE_MODE, "")
+                .thenCompose(committed -> place.run(planner.turnAway(failure)))
+                .thenApply(turned -> {
+                    hasObeyed = turned.failures().isEmpty();
+                    return hasObeyed
+                            ? Optional.empty()
+                            : Optional.of(
+                                    failure.failed() + " cannot write, but answers, and could neither be closed nor"
+                                            + " its clients be turned away; so nobody is promoted");
+                });
     }
 
     /** Whether it has done as it was told, so that it lives; if not, it may live all the same. */

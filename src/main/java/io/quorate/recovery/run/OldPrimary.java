@@ -1,5 +1,8 @@
 package io.quorate.recovery.run;
 
+import io.quorate.log.ReplicatedLog;
+import io.quorate.model.InstanceKey;
+import io.quorate.model.ServerStatus;
 import io.quorate.operations.plan.Plan;
 import io.quorate.operations.plan.Step;
 import io.quorate.operations.run.Fence;
@@ -9,15 +12,18 @@ import io.quorate.operations.run.PlanReport;
 import io.quorate.operations.run.StepReport;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
+import java.util.function.Predicate;
 
 /**
  * Tries to fence the failed primary after another server was promoted, closing it for writes first: it may hang and come to, or be
  * started again by its host a moment later. Goes on after the recovery has ended, for a minute; stops when it succeeds or
- * when this node no longer leads. Best effort: a host that cannot be reached needs fencing by other means (a hook).
+ * when this node no longer leads. The committed status makes the fence last beyond that. A host that stays
+ * unreachable needs fencing by a hook.
  */
 final class OldPrimary {
 
@@ -45,8 +51,20 @@ final class OldPrimary {
     /** Returns at once. */
     static void close(Surroundings with, Plan closing, Fence fence, Consumer<String> journal) {
         if (!closing.isEmpty()) {
-            new OldPrimary(with, closing, fence, journal).attempt();
+            new OldPrimary(with, closing, fence.and(whileFenced(with.log(), closing)), journal).attempt();
         }
+    }
+
+    /** Objects once a server has rejoined, was released or is being promoted again. */
+    private static Fence whileFenced(ReplicatedLog log, Plan closing) {
+        Predicate<InstanceKey> isOpen = key -> log.state()
+                .recoveries()
+                .servers()
+                .of(key)
+                .filter(ServerStatus::isOpen)
+                .isPresent();
+        List<InstanceKey> tracked = closing.servers().stream().filter(isOpen).toList();
+        return () -> tracked.stream().filter(isOpen.negate()).findFirst().map(key -> key + " is no longer fenced");
     }
 
     private void attempt() {

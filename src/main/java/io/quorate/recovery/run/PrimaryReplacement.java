@@ -369,8 +369,7 @@ final class PrimaryReplacement implements Repair {
 
     /** Goes on by itself, as for the failed primary: who hangs would keep everybody waiting. */
     private void fence(InstanceKey candidate) {
-        place.record(HalfPromoted.step(candidate));
         progress.lose(candidate, "it does not answer");
-        OldPrimary.close(place.with(), planner.fence(failure, candidate), place.tenure(), place::record);
+        HalfPromoted.fence(place, candidate, planner.fence(failure, candidate));
     }
 }

@@ -30,6 +30,7 @@ import io.quorate.statemachine.RecoveryChange.SettleHooks;
 import io.quorate.statemachine.RecoveryHistory;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -195,7 +196,10 @@ public final class Recovery {
                         history.areDisabled(),
                         history.recoveries().stream()
                                 .filter(r -> !isPredecessor(r))
-                                .toList()),
+                                .toList(),
+                        assignment.predecessor().isPresent()
+                                ? Map.of()
+                                : history.servers().byKey()),
                 assignment.isForced(),
                 with.clock().instant());
     }

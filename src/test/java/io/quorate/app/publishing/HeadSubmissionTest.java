@@ -7,10 +7,14 @@ import io.quorate.kv.Publication;
 import io.quorate.kv.Stamp;
 import io.quorate.model.FailureSummary;
 import io.quorate.model.RecoveryKind;
+import io.quorate.model.ServerStatus;
 import io.quorate.readmodel.FakeLog;
 import io.quorate.readmodel.LiveReadModel;
+import io.quorate.readmodel.PastRecoveries;
 import io.quorate.readmodel.SampleServers;
+import io.quorate.statemachine.ClusterChange;
 import io.quorate.statemachine.KeyValueChange.PutKeyValues;
+import io.quorate.statemachine.RecoveryChange;
 import io.quorate.statemachine.RecoveryChange.RegisterRecovery;
 import java.net.InetAddress;
 import java.net.UnknownHostException;
@@ -19,6 +23,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;
 
@@ -167,6 +172,34 @@ class HeadSubmissionTest {
         submission.complete(List.of(new Publication(SHOP, pairs, new Stamp("abcd", 1))));
 
         assertThat(store()).containsEntry(SHOP, "db2:3306").containsEntry(SHOP + "/ipv4", "10.1.2.3");
+    }
+
+    @Test
+    void theKeyFollowsAManualPromotionWhileTheOldPrimaryIsDead() {
+        readModel.publish(SampleServers.shop());
+        readModel.publish(
+                SampleServers.topology("dead:3306", SampleServers.failed(SampleServers.primary("dead", "shop"))));
+        log.propose(new ClusterChange.Identify(
+                "dead:3306",
+                "c-1",
+                "shop",
+                new TreeSet<>(List.of(SampleServers.key("dead"), SampleServers.key("db1")))));
+        put("dead:3306");
+        submission.submitChanged();
+        assertThat(store()).containsEntry(SHOP, "dead:3306");
+        log.propose(new ClusterChange.Follow("dead:3306", "db1:3306", ""));
+        submission.submitChanged();
+        assertThat(store()).containsEntry(SHOP, "db1:3306");
+    }
+
+    @Test
+    void aFencedServerIsNeverPublished() {
+        readModel.publish(SampleServers.shop());
+        String uid = new PastRecoveries(log).begun(RecoveryKind.PRIMARY, "db9");
+        log.propose(
+                new RecoveryChange.SetServerStatus(uid, SampleServers.key("db1"), ServerStatus.Event.FENCE, NOW, ""));
+        submission.submit();
+        assertThat(store()).isEmpty();
     }
 
     private void put(String head) {

@@ -13,6 +13,7 @@ import io.quorate.model.RecoveryKind;
 import io.quorate.model.RecoveryRecord;
 import io.quorate.model.Topologies;
 import io.quorate.operations.run.FakeServer;
+import io.quorate.operations.run.StatusWriter;
 import io.quorate.recovery.plan.RecoveryPolicy;
 import io.quorate.statemachine.KeyValueChange;
 import io.quorate.statemachine.RecoveryChange;
@@ -302,6 +303,9 @@ class RecoveryTest {
     @Test
     void aSecondRecoveryIsBlockedUnlessItIsForced() {
         incident.recover();
+        incident.log.propose(new StatusWriter(incident.log, () -> Topologies.NOW)
+                .release(incident.failure().key())
+                .orElseThrow());
         Assignment again = new Assignment(
                 "uid-2",
                 incident.failure(),
@@ -393,8 +397,7 @@ class RecoveryTest {
         RecoveryRecord.Result result = result(incident.recover());
         assertThat(result.successor()).contains(key("db4"));
         assertThat(result.lostReplicas()).containsExactly(key("db2"));
-        assertThat(incident.steps())
-                .contains("db2:3306 fell silent while it was being promoted, and may take writes: it is fenced, too");
+        assertThat(incident.steps()).contains(HalfPromoted.step(Topologies.key("db2")));
         assertThat(incident.servers.server("db2").calls()).contains("setReadOnly false", "setReadOnly true");
         assertThat(incident.servers.server("db3").source()).contains(key("db4"));
     }

@@ -114,8 +114,7 @@ class TakeOverTest {
         assertThat(result.lostReplicas()).containsExactly(key("db2"));
         assertThat(incident.servers.server("db3").source()).contains(key("db4"));
         assertThat(incident.servers.writableAndUp()).isEqualTo(1);
-        assertThat(incident.log.steps("uid-2"))
-                .contains("db2:3306 fell silent while it was being promoted, and may take writes: it is fenced, too");
+        assertThat(incident.log.steps("uid-2")).contains(HalfPromoted.step(Topologies.key("db2")));
     }
 
     /** The others follow it, and clients may have found it: it is a primary, and a new one is not replaced by itself. */

@@ -40,7 +40,7 @@ public enum Gate {
     MAINTENANCE("Does nobody work on the server?", "A server in maintenance is neither judged nor repaired."),
     REPLACED(
             "Is it still the primary?",
-            "A server that was replaced comes back read-only. That is how it should be, and it is not opened."),
+            "A replaced primary is fenced: it is neither made writable nor failed over a second time."),
     EARLIER_RECOVERY(
             "Is the time after the last recovery over?",
             "After a recovery the cluster is left alone for a while, so that a fault which strikes one server after another"

@@ -1,0 +1,26 @@
+package io.quorate.api.v2;
+
+import io.quorate.model.ServerStatus;
+import java.time.Instant;
+
+/** A fenced server. */
+@Says("A server that is kept read-only until it rejoins or an operator releases it.")
+public record FenceDocument(
+        String instance,
+        @Says("The current primary of its cluster.") String primary,
+
+        @Says("Whether it has been seen read-only since the failover. If not, it may still accept writes.")
+        boolean isConfirmed,
+
+        @Says("When its status last changed.") Instant since,
+        @Says("The uid of the recovery that fenced it.") String recovery) {
+
+    public static FenceDocument of(ServerStatus status) {
+        return new FenceDocument(
+                status.key().toString(),
+                status.primary().toString(),
+                status.state() == ServerStatus.State.FENCED,
+                status.since(),
+                status.recoveryUid());
+    }
+}

@@ -1,0 +1,61 @@
+package io.quorate.supervision;
+
+import io.quorate.model.InstanceKey;
+import io.quorate.model.Member;
+import io.quorate.model.Topology;
+import io.quorate.readmodel.FleetView;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.Set;
+import java.util.stream.Collectors;
+
+/**
+ * Delays a failover while the topology may be incomplete. Servers are polled independently: if a primary dies just after a
+ * manual rebuild, some of its replicas still appear under their previous source and would be left out of the failover.
+ * A topology that has been stable, or that has only direct replicas, is never delayed. For one supervisor's thread.
+ */
+final class RecentRearrangement {
+
+    private static final Duration LONGEST_DELAY = Duration.ofSeconds(2);
+
+    private Map<InstanceKey, InstanceKey> links = Map.of();
+    private Instant changedAt = Instant.MIN;
+
+    void update(Topology topology, Instant now) {
+        Map<InstanceKey, InstanceKey> next = new HashMap<>();
+        topology.members()
+                .forEach(member -> member.observation().above().ifPresent(source -> next.put(member.key(), source)));
+        if (!links.entrySet().containsAll(next.entrySet())) {
+            changedAt = now;
+        }
+        links = next;
+    }
+
+    /** The servers of the cluster that must be probed before the failed server is replaced. */
+    Set<InstanceKey> toProbe(InstanceKey failed, Topology topology, FleetView view, Duration pollPeriod, Instant now) {
+        Instant failedAt = topology.member(failed)
+                .flatMap(member -> member.observation().failingSince())
+                .orElse(Instant.MAX);
+        boolean wasStable = changedAt.plus(pollPeriod).isBefore(failedAt);
+        if (wasStable || now.minus(LONGEST_DELAY).isAfter(changedAt.isAfter(failedAt) ? changedAt : failedAt)) {
+            return Set.of();
+        }
+        return view.state().clusters().of(failed.toString()).stream()
+                .flatMap(entry -> entry.members().stream())
+                .filter(key -> !failed.equals(links.get(key))
+                        && view.state().fleet().known().contains(key))
+                // A server that is moving between two topologies is briefly in neither.
+                .filter(key -> topology.member(key)
+                        .or(() -> view.member(key))
+                        .map(member -> isStale(member, failedAt))
+                        .orElse(true))
+                .collect(Collectors.toSet());
+    }
+
+    private static boolean isStale(Member member, Instant failedAt) {
+        return member.isLastCheckValid()
+                && member.observation().lastSeen().filter(failedAt::isAfter).isPresent();
+    }
+}

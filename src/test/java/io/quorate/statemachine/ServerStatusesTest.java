@@ -1,0 +1,117 @@
+package io.quorate.statemachine;
+
+import static io.quorate.model.Topologies.NOW;
+import static io.quorate.model.Topologies.key;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.quorate.model.RecoveryKind;
+import io.quorate.model.RecoveryRecord;
+import io.quorate.model.ServerStatus;
+import io.quorate.model.ServerStatus.Event;
+import io.quorate.model.ServerStatus.State;
+import io.quorate.readmodel.FakeLog;
+import io.quorate.readmodel.PastRecoveries;
+import io.quorate.statemachine.RecoveryChange.RecordSteps;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+
+class ServerStatusesTest {
+
+    private final FakeLog log = new FakeLog();
+    private final PastRecoveries past = new PastRecoveries(log);
+
+    @BeforeEach
+    void migrate() {
+        log.propose(new RecoveryChange.MigrateServerStatuses(NOW));
+    }
+
+    private Optional<ServerStatus> status(String server) {
+        return log.state().recoveries().servers().of(key(server));
+    }
+
+    private boolean set(String uid, String server, Event event) {
+        return log.propose(new RecoveryChange.SetServerStatus(uid, key(server), event, NOW, ""))
+                .toCompletableFuture()
+                .join()
+                .isDone();
+    }
+
+    private void promote(String uid, String candidate) {
+        log.propose(new RecoveryChange.RecordUndertaking(
+                uid, 1, new RecoveryRecord.Undertaking(List.of(), Optional.of(key(candidate)))));
+    }
+
+    @Test
+    void theEntriesOfAFailoverCarryTheStatus() {
+        String uid = past.begun(RecoveryKind.PRIMARY, "db1");
+        promote(uid, "db2");
+        assertThat(status("db1")).map(ServerStatus::state).contains(State.REPLACING);
+        log.propose(
+                new RecoveryChange.PublishSuccessor(uid, new TreeMap<>(Map.of("shop", "db2:3306")), new TreeSet<>()));
+        assertThat(status("db1")).map(ServerStatus::state).contains(State.FENCE_PENDING);
+        assertThat(set(uid, "db1", Event.FENCED)).isTrue();
+        past.ended(uid, "db2", "db3");
+        assertThat(status("db1")).map(ServerStatus::state).contains(State.FENCED);
+        assertThat(status("db3")).map(ServerStatus::state).contains(State.LOST);
+    }
+
+    @Test
+    void timelineMessagesHaveNoEffect() {
+        String uid = past.recovered("db1", "db2");
+        log.propose(new RecordSteps(uid, List.of(new RecordSteps.Step(NOW, "db1:3306 rejoined"))));
+        assertThat(status("db1")).map(ServerStatus::isFenced).contains(true);
+    }
+
+    @Test
+    void aFenceOutlivesItsRecoveryAndFollowsThePrimary() {
+        log.propose(new FleetChange.Discover(new TreeSet<>(Set.of(key("db1")))));
+        String uid = past.recovered("db1", "db2");
+        past.recovered("db2", "db3");
+        Instant later = NOW.plus(Duration.ofDays(400));
+        log.propose(new HousekeepingChange.RemoveLapsed(later, later, later));
+        log.propose(new ClusterChange.Follow("db3:3306", "db4:3306", ""));
+
+        assertThat(log.state().recoveries().recoveries()).isEmpty();
+        assertThat(status("db1").filter(ServerStatus::isFenced))
+                .map(ServerStatus::primary)
+                .contains(key("db4"));
+        assertThat(status("db2")).as("no longer monitored").isEmpty();
+        assertThat(StateCodec.decodeState(StateCodec.encode(log.state()))).isEqualTo(log.state());
+        assertThat(set(uid, "db1", Event.RELEASED)).isTrue();
+    }
+
+    @Test
+    void aServerIsUnfencedBeforeItIsPromotedAgain() {
+        String first = past.recovered("db1", "db2");
+        promote(past.begun(RecoveryKind.TAKEOVER, "db2"), "db1");
+        assertThat(set(first, "db1", Event.FENCE)).isFalse();
+        assertThat(status("db1")).isEmpty();
+    }
+
+    @Test
+    void outdatedEventsAreRefused() {
+        String first = past.recovered("db1", "db2");
+        assertThat(set(first, "db1", Event.RELEASED)).isTrue();
+        assertThat(set(first, "db1", Event.FENCED)).isFalse();
+        String second = past.recovered("db1", "db3");
+        assertThat(set(first, "db1", Event.REJOINED)).isFalse();
+        assertThat(set(second, "db1", Event.LOST)).isFalse();
+        assertThat(status("db1")).map(ServerStatus::isFenced).contains(true);
+    }
+
+    @Test
+    void onlyAFailoverWithASuccessorFences() {
+        past.recovered("db1", "");
+        past.recovered(RecoveryKind.TAKEOVER, "db2", "db3");
+        past.recovered(RecoveryKind.INTERMEDIATE_SOURCE, "db4", "db5");
+        assertThat(log.state().recoveries().servers().all()).noneMatch(ServerStatus::isFenced);
+    }
+}

@@ -1,0 +1,55 @@
+package io.quorate.supervision;
+
+import static io.quorate.model.Topologies.NOW;
+import static io.quorate.model.Topologies.key;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.quorate.model.InstanceKey;
+import io.quorate.model.Topologies;
+import io.quorate.model.Topology;
+import io.quorate.readmodel.FakeLog;
+import io.quorate.readmodel.LiveReadModel;
+import io.quorate.readmodel.SampleServers;
+import io.quorate.statemachine.ClusterChange;
+import io.quorate.statemachine.FleetChange;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.Set;
+import java.util.TreeSet;
+import org.junit.jupiter.api.Test;
+
+class RecentRearrangementTest {
+
+    private static final String PARTLY_SEEN = "db1 primary refused\n+ db2 io-connecting";
+
+    private static Set<InstanceKey> toProbe(String elsewhere, Instant changedAt, Instant now) {
+        FakeLog log = new FakeLog();
+        TreeSet<InstanceKey> members = new TreeSet<>(Set.of(key("db1"), key("db2"), key("db3")));
+        log.propose(new FleetChange.Discover(members));
+        log.propose(new ClusterChange.Identify("db3:3306", "c-1", "shop", members));
+        LiveReadModel model = SampleServers.readModel(log);
+        model.publish(Topologies.parse(elsewhere));
+        Topology topology = Topologies.parse(PARTLY_SEEN);
+        RecentRearrangement rearrangement = new RecentRearrangement();
+        rearrangement.update(topology, changedAt);
+        rearrangement.update(topology, now);
+        return rearrangement.toProbe(key("db1"), topology, model.view(), Duration.ofSeconds(5), now);
+    }
+
+    @Test
+    void aMemberLastSeenElsewhereBeforeTheFailureIsProbedFirst() {
+        assertThat(toProbe("db3 seen=4s", NOW, NOW)).containsExactly(key("db3"));
+        assertThat(toProbe("db3 seen=1s", NOW, NOW)).isEmpty();
+    }
+
+    @Test
+    void aStableTopologyOrADeadMemberCausesNoDelay() {
+        assertThat(toProbe("db3 seen=4s", NOW.minusSeconds(60), NOW)).isEmpty();
+        assertThat(toProbe("db3 refused", NOW, NOW)).isEmpty();
+    }
+
+    @Test
+    void theDelayIsBounded() {
+        assertThat(toProbe("db3 seen=4s", NOW, NOW.plusSeconds(3))).isEmpty();
+    }
+}

@@ -1,0 +1,87 @@
+package io.quorate.supervision;
+
+import static io.quorate.model.Topologies.NOW;
+import static io.quorate.model.Topologies.key;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.quorate.hooks.HookResult;
+import io.quorate.model.Topologies;
+import io.quorate.model.Topology;
+import io.quorate.operations.plan.OperationPolicy;
+import io.quorate.operations.plan.Planned;
+import io.quorate.operations.plan.Situation;
+import io.quorate.operations.run.FakeServers;
+import io.quorate.operations.run.OperationRequest;
+import io.quorate.policy.Policies;
+import io.quorate.readmodel.FakeLog;
+import io.quorate.recovery.plan.RecoveryPolicy;
+import io.quorate.recovery.run.Surroundings;
+import io.quorate.recovery.run.WorkInProgress;
+import io.quorate.statemachine.RecoveryChange;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+class WritableReplicaRepairTest {
+
+    private static final String WRITABLE = "db1 primary\n+ db2 writable";
+
+    private final FakeLog log = new FakeLog();
+
+    private List<OperationRequest> requests(boolean isEnabled, String drawing) {
+        Topology topology = Topologies.parse(drawing);
+        Surroundings with = new Surroundings(
+                "n1",
+                log,
+                FakeServers.of(topology),
+                (point, values, listener) -> HookResult.of(point, List.of()),
+                Policies.everywhere(RecoveryPolicy.DEFAULT.with(
+                        RecoveryPolicy.Others.DEFAULT.repairingWritableReplicas(isEnabled))),
+                "",
+                Runnable::run,
+                Runnable::run,
+                new WorkInProgress(),
+                () -> NOW);
+        List<OperationRequest> requests = new ArrayList<>();
+        WritableReplicaRepair repair = new WritableReplicaRepair(with, key -> Optional.of(topology), request -> {
+            requests.add(request);
+            return new CompletableFuture<>();
+        });
+        topology.members().forEach(member -> repair.look(member.observation()));
+        return requests;
+    }
+
+    @Test
+    void repairIsOptInAndObeysTheGlobalSwitch() {
+        assertThat(requests(false, WRITABLE)).isEmpty();
+        assertThat(requests(true, WRITABLE))
+                .flatExtracting(request -> request.operation().named())
+                .containsExactly(key("db2"));
+        log.propose(new RecoveryChange.SetRecoveriesDisabled(true));
+        assertThat(requests(true, WRITABLE)).isEmpty();
+    }
+
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "db1 read-only\n+ db2 writable",
+                "db1 primary refused\n+ db2 writable",
+                WRITABLE + " stopped",
+                WRITABLE + " downtime=10m",
+                WRITABLE + " maintenance",
+                "db1 co-primary=db2 writable\n+ db2 writable"
+            })
+    void aServerThatMayBeWritableOnPurposeIsLeftAlone(String drawing) {
+        assertThat(requests(true, drawing)).isEmpty();
+    }
+
+    @Test
+    void aReplicaThatWasPromotedMeanwhileIsLeftAlone() {
+        Situation promoted = new Situation(Topologies.parse("db2 primary\n+ db1"), OperationPolicy.DEFAULTS, NOW);
+        assertThat(requests(true, WRITABLE).get(0).operation().plan(promoted)).isInstanceOf(Planned.Refusal.class);
+    }
+}
