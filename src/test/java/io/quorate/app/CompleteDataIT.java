@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.quorate.model.PromotionRule;
 import io.quorate.model.RecoveryRecord;
+import io.quorate.model.gtid.GtidSet;
 import io.quorate.sandbox.Lossless;
 import io.quorate.sandbox.ReplicaSpec;
 import io.quorate.sandbox.SandboxServer;
@@ -52,6 +53,35 @@ class CompleteDataIT {
 
             assertThat(complete.queryOne("SELECT COUNT(*) FROM app.ledger")).contains("50");
             assertThat(filtered.queryOne("SELECT COUNT(*) FROM app.ledger")).contains("0");
+        }
+    }
+
+    @Test
+    void gtidsWithoutRowsAreNotCopiedFromAFilteredBinaryLog() {
+        try (FailoverFixture fixture = FailoverFixture.start(
+                ServerDistribution.MYSQL_8_0,
+                builder -> builder.replica(ReplicaSpec.named("filtered").with("binlog-ignore-db=app"))
+                        .replica(ReplicaSpec.named("complete")),
+                SETTINGS)) {
+            SandboxServer filtered = fixture.server("filtered");
+            SandboxServer complete = fixture.server("complete");
+            assertNamed(fixture, complete);
+            assertThat(readiness(fixture).path("maxLoss").asText()).isEqualTo("unreceived_by_donors");
+            assertThat(readiness(fixture).at("/stall/kind").asText()).isEqualTo("asynchronous");
+            FailoverFixture.stopReceiving(complete);
+            fixture.awaitRows(30);
+            fixture.load().stop();
+            SandboxTopology.awaitCaughtUp(filtered, fixture.primary(), SOON);
+
+            failOverTo(fixture, complete);
+
+            GtidSet left = Inspection.of(filtered)
+                    .executed()
+                    .subtract(Inspection.of(complete).executed());
+            RecoveryRecord.Result result = fixture.awaitRecovery().result().orElseThrow();
+            assertThat(left.isEmpty()).isFalse();
+            assertThat(result.lostReplicas()).contains(filtered.key());
+            assertThat(result.errors()).anySatisfy(error -> assertThat(error).contains(left.toLine()));
         }
     }
 

@@ -19,6 +19,7 @@ final class ReplacementExits {
     private final Workplace place;
     private final Progress progress;
     private final LivingPrimary living;
+    private final CatchUpUndo catchUps;
 
     /** Whether more was done to a server than to stop its I/O thread. */
     private boolean isCandidateChanged;
@@ -27,11 +28,14 @@ final class ReplacementExits {
         this.place = place;
         this.progress = progress;
         this.living = living;
+        this.catchUps = new CatchUpUndo(place.assignment().topology());
     }
 
     void tookPromotionSteps(PlanReport report) {
         progress.took(report);
-        isCandidateChanged |= !Progress.changed(report).isEmpty();
+        catchUps.record(report);
+        isCandidateChanged |=
+                !catchUps.covers(report) && !Progress.changed(report).isEmpty();
     }
 
     RecoveryRecord.Result failed(String reason) {
@@ -108,7 +112,7 @@ final class ReplacementExits {
 
     /** Restarts the I/O threads. If nothing else was changed, the next recovery is blocked only briefly. */
     private CompletionStage<RecoveryRecord.Result> thaw(Freeze freeze, RecoveryRecord.Result result) {
-        return place.run(freeze.thaw()).thenApply(report -> {
+        return place.run(catchUps.plan().then(freeze.thaw())).thenApply(report -> {
             if (isCandidateChanged
                     || !report.failures().isEmpty()
                     || place.assignment().isDespiteLife()) {

@@ -11,6 +11,7 @@ import io.quorate.model.Topologies;
 import io.quorate.operations.run.FakeServer;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import org.junit.jupiter.api.AfterAll;
@@ -104,6 +105,24 @@ class ReturnedPrimaryTest {
         assertThat(result(other.recover()).successor()).contains(Topologies.key("db2"));
         assertThat(other.servers.server("db3").source()).contains(Topologies.key("db2"));
         assertThat(other.servers.server("db3").isReplicating()).isFalse();
+    }
+
+    @Test
+    void aCandidateThatCaughtUpReturnsToThePrimary() {
+        Incident other = new Incident(KIT, BLOCKING, DRAWING.replace("+ db3", "+ db3 rule=prefer"));
+        FakeServer preferred = other.servers.server("db3");
+        other.meanwhile.put(HookPoint.FENCING, () -> {
+            if (preferred.source().equals(Optional.of(Topologies.key("db2")))) {
+                other.servers.server("db1").comeUp();
+            }
+        });
+
+        RecoveryRecord.Result result = result(other.recover());
+
+        assertThat(result.successor()).isEmpty();
+        assertThat(result.participants()).isEmpty();
+        assertThat(preferred.source()).contains(Topologies.key("db1"));
+        assertThat(preferred.isReplicating()).isTrue();
     }
 
     @Test

@@ -55,8 +55,8 @@ public enum Gate {
                     + " replica stands beside its name."),
     PRIVILEGES(
             "May the nodes' account do what is needed?",
-            "Stopping and moving replicas and opening a server need privileges. Each node asks the servers for them every ten"
-                    + " minutes; those that come by way of a role are taken for sufficient."),
+            "Stopping and moving replicas and opening a server need privileges. Every probe of a replica reads"
+                    + " them; those that come by way of a role are taken for sufficient."),
     HOOKS(
             "Can the hooks run?",
             "A hook before a failover that fails vetoes it, and so does one that cannot be started.");
