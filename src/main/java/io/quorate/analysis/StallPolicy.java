@@ -112,9 +112,14 @@ public record StallPolicy(Case kind, Duration delay) {
                 .filter(replica ->
                         semiSync(replica).replicaEnabled() || semiSync(replica).replicaActive())
                 .toList();
+        // A server that is monitored under two names is one client.
         long knownClients = acknowledging.stream()
-                .flatMap(replica -> replica.instance().flatMap(Instance::channel).stream())
-                .filter(channel -> channel.ioThread() != ThreadState.STOPPED)
+                .flatMap(replica -> replica.instance().stream())
+                .filter(replica -> replica.channel()
+                        .filter(channel -> channel.ioThread() != ThreadState.STOPPED)
+                        .isPresent())
+                .map(Instance::serverId)
+                .distinct()
                 .count();
         return acknowledging.stream().filter(canBeStopped.negate()).count()
                 + Math.max(0, source.sourceClients() - knownClients);

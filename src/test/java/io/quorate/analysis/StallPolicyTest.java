@@ -33,6 +33,7 @@ class StallPolicyTest {
         "semi-sync-active, unreachable, UNCONTROLLED_REPLICAS, 8",
         "semi-sync-active wait=2, unreachable, CANNOT_ACKNOWLEDGE, 0",
         "semi-sync-active clients=3, replica, UNCONTROLLED_REPLICAS, 8",
+        "semi-sync-active, server-id=2, UNCONTROLLED_REPLICAS, 8",
         "semi-sync-active, stopped, UNCONTROLLED_REPLICAS, 8",
         "semi-sync-active clients=1, stopped, CANNOT_ACKNOWLEDGE, 0"
     })

@@ -1,0 +1,47 @@
+package io.quorate.app;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.quorate.sandbox.SandboxServer;
+import io.quorate.sandbox.ServerDistribution;
+import java.util.Map;
+import org.junit.jupiter.api.Test;
+
+/** Servers that answer, but whose state does not fit their role. */
+class UnexpectedRolesIT {
+
+    @Test
+    void reportsUnexpectedWritersAndAPrimaryThatLostItsHistory() {
+        try (FailoverFixture fixture = FailoverFixture.start(
+                ServerDistribution.MYSQL_8_0, builder -> builder.replicas(2), Map.of("InstancePollSeconds", 1))) {
+            SandboxServer primary = fixture.primary();
+            SandboxServer replica = fixture.server("replica1");
+            FailoverFixture.waiting("all members of the cluster are recorded")
+                    .until(() -> fixture.node()
+                            .readModel()
+                            .state()
+                            .clusters()
+                            .named(primary.key().toString())
+                            .filter(cluster -> cluster.members().size() == 3)
+                            .isPresent());
+            fixture.load().stop();
+
+            replica.execute("SET GLOBAL read_only = OFF");
+            fixture.awaitDiagnosis(replica, "WriteableReplica", "");
+
+            replica.execute("STOP REPLICA", "RESET REPLICA ALL");
+            fixture.awaitDiagnosis(primary, "MultipleWriteableMasters", "");
+            replica.execute("SET GLOBAL read_only = ON");
+
+            primary.execute("RESET MASTER");
+            fixture.awaitDiagnosis(primary, "MasterIdentityChanged", "");
+            assertThat(fixture.recoveries()).isEmpty();
+
+            fixture.operator()
+                    .command("force-master-failover/" + primary.key().host() + "/"
+                            + primary.key().port());
+            assertThat(fixture.awaitRecovery().successor())
+                    .contains(fixture.server("replica2").key());
+        }
+    }
+}
