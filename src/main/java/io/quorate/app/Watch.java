@@ -25,6 +25,7 @@ import io.quorate.http.Foresight;
 import io.quorate.http.HostNames;
 import io.quorate.http.Ports;
 import io.quorate.log.ReplicatedLog;
+import io.quorate.model.InstanceKey;
 import io.quorate.model.Observation;
 import io.quorate.model.ProbeFailure;
 import io.quorate.mysql.Accounts;
@@ -64,6 +65,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
 import java.util.function.Consumer;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -194,13 +196,23 @@ final class Watch {
     private OperatorOperations operations(FleetDiscovery discovery, Surroundings surroundings) {
         ReplicaRanking ranking = (topology, source) ->
                 new FailoverRanking(surroundings.policies().of(topology.name()).recovery()).rank(topology, source);
+        Predicate<InstanceKey> movesEvents = primary -> surroundings
+                .policies()
+                .of(readModel
+                        .view()
+                        .clusterOf(primary)
+                        .map(cluster -> cluster.topology().name())
+                        .orElse(primary.toString()))
+                .recovery()
+                .promotion()
+                .movesEvents();
         Workshop workshop = new Workshop(
                         keeper.node(),
                         log,
                         gateways,
                         key -> readModel.view().clusterOf(key).map(ClusterView::topology),
                         discovery::probe,
-                        live.part(c -> ToOperations.policy(c).rankingBy(ranking)),
+                        live.part(c -> ToOperations.policy(c).rankingBy(ranking).movingEvents(movesEvents)),
                         executor("quorate.operation-io"),
                         clock)
                 .telling(swapHooks(surroundings));

@@ -96,6 +96,11 @@ final class TakeoverRoutes {
         Ended ended = (Ended) told;
         RecoveryRecord.Result result = ended.result();
         String errors = String.join("; ", result.errors());
+        if (!result.isSuccessful() && result.successor().isPresent()) {
+            return Answer.error(
+                    command + ": successor promoted: " + result.successor().get() + "; but: " + errors,
+                    recovery(ended.uid()));
+        }
         return result.successor()
                 .map(key -> Answer.ok(
                         command + ": successor promoted: " + key + (errors.isEmpty() ? "" : "; but: " + errors),

@@ -50,7 +50,58 @@ public record Instance(
         String clusterDomain,
         boolean usesPseudoGtid,
         boolean replicationCredentialsAvailable,
-        Hindrances hindrances) {
+        Hindrances hindrances,
+        ScheduledEvents events) {
+
+    /** Without scheduled events. */
+    public Instance(
+            InstanceKey key,
+            String alias,
+            long serverId,
+            String serverUuid,
+            ServerVersion version,
+            Duration uptime,
+            boolean isReadOnly,
+            boolean isSuperReadOnly,
+            BinaryLog binaryLog,
+            GtidState gtid,
+            List<ReplicationChannel> channels,
+            ReplicationLag lag,
+            SemiSync semiSync,
+            Optional<GroupMembership> group,
+            SortedSet<InstanceKey> replicas,
+            Place place,
+            Optional<PromotionRule> promotionRule,
+            String clusterAlias,
+            String clusterDomain,
+            boolean usesPseudoGtid,
+            boolean replicationCredentialsAvailable,
+            Hindrances hindrances) {
+        this(
+                key,
+                alias,
+                serverId,
+                serverUuid,
+                version,
+                uptime,
+                isReadOnly,
+                isSuperReadOnly,
+                binaryLog,
+                gtid,
+                channels,
+                lag,
+                semiSync,
+                group,
+                replicas,
+                place,
+                promotionRule,
+                clusterAlias,
+                clusterDomain,
+                usesPseudoGtid,
+                replicationCredentialsAvailable,
+                hindrances,
+                ScheduledEvents.NONE);
+    }
 
     public Instance {
         channels = List.copyOf(channels);
@@ -157,7 +208,8 @@ public record Instance(
                 clusterDomain,
                 usesPseudoGtid,
                 replicationCredentialsAvailable,
-                hindrances);
+                hindrances,
+                events);
     }
 
     /** The same server, for whose cluster markers are written or not. */
@@ -184,6 +236,7 @@ public record Instance(
                 clusterDomain,
                 isUsed,
                 replicationCredentialsAvailable,
-                hindrances);
+                hindrances,
+                events);
     }
 }

@@ -3,6 +3,7 @@ package io.quorate.model;
 import io.quorate.model.gtid.GtidSet;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import java.util.TreeSet;
@@ -27,6 +28,8 @@ public record LastKnownServer(
     /** Bounds the replicated state; a longer GTID set is not stored. */
     private static final int LONGEST_GTID_SET = 4096;
 
+    private static final int MOST_EVENTS = 500;
+
     public LastKnownServer {
         addresses = List.copyOf(addresses);
         aliases = List.copyOf(aliases);
@@ -46,10 +49,12 @@ public record LastKnownServer(
             Place place,
             String alias,
             String clusterAlias,
-            String clusterDomain) {
+            String clusterDomain,
+            List<ScheduledEvents.Name> runningEvents) {
 
         public Profile {
             links = List.copyOf(links);
+            runningEvents = List.copyOf(runningEvents);
         }
 
         static Profile of(Instance server) {
@@ -68,7 +73,11 @@ public record LastKnownServer(
                     server.place(),
                     server.alias(),
                     server.clusterAlias(),
-                    server.clusterDomain());
+                    server.clusterDomain(),
+                    server.events().running().stream()
+                            .sorted(Comparator.comparing(ScheduledEvents.Name::toString))
+                            .limit(MOST_EVENTS)
+                            .toList());
         }
     }
 
@@ -227,6 +236,7 @@ public record LastKnownServer(
                 profile.clusterDomain(),
                 profile.logging().usesPseudoGtid(),
                 false,
-                Hindrances.NONE);
+                Hindrances.NONE,
+                ScheduledEvents.ofRunning(profile.runningEvents()));
     }
 }

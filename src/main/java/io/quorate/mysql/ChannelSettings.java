@@ -1,7 +1,7 @@
 package io.quorate.mysql;
 
-import io.quorate.model.ChannelSecurity;
 import java.time.Duration;
+import java.util.Map;
 import java.util.Optional;
 
 /**
@@ -19,23 +19,20 @@ public interface ChannelSettings {
     void setDelay(String channel, Duration delay) throws ServerException;
 
     /**
-     * The account the server's replication uses, by {@code ReplicationCredentialsQuery}, else by what MySQL keeps in
+     * The account that the channel uses, by {@code ReplicationCredentialsQuery}, else by what MySQL keeps in
      * {@code mysql.slave_master_info}. Empty when neither tells.
      */
-    Optional<ReplicationCredentials> readCredentials() throws ServerException;
+    Optional<ReplicationCredentials> readCredentials(String channel) throws ServerException;
 
     /** Gives the channel another account. The I/O thread must be stopped (MariaDB: both threads). */
     void setCredentials(String channel, ReplicationCredentials credentials) throws ServerException;
 
+    /** How the channel connects; empty if it does not exist. */
+    Map<ChannelOption, String> readOptions(String channel) throws ServerException;
+
     /**
-     * Lets the channel encrypt, and get to know its source, as another one does: TLS, the check of the source's name, the
-     * public key. Files are not touched. The I/O thread must be stopped (MariaDB: both threads).
+     * Gives a channel the options of another server's channel, creating it if needed. Host-specific options are left out,
+     * and file paths that the channel has already stay. The I/O thread must be stopped (MariaDB: both threads).
      */
-    void setSecurity(String channel, ChannelSecurity security) throws ServerException;
-
-    /** How the server's replication tries to find a source that it has lost. Empty when it has none, or does not tell. */
-    Optional<RetryRule> readRetries() throws ServerException;
-
-    /** Lets the channel do the same. The I/O thread must be stopped (MariaDB: both threads). */
-    void setRetries(String channel, RetryRule rule) throws ServerException;
+    void adoptOptions(String channel, Map<ChannelOption, String> options) throws ServerException;
 }

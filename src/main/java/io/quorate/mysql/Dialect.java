@@ -1,11 +1,11 @@
 package io.quorate.mysql;
 
 import io.quorate.model.BinlogCoordinates;
-import io.quorate.model.ChannelSecurity;
 import io.quorate.model.ServerVersion;
 import io.quorate.model.gtid.GtidSet;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 
 /**
@@ -62,19 +62,8 @@ sealed interface Dialect permits MySqlDialect, MariaDbDialect {
     /** Holds the password. */
     String setCredentials(String channel, ReplicationCredentials credentials);
 
-    /** TLS and its check, which are always stated since their defaults differ; the public key where it is asked for. */
-    String setSecurity(String channel, ChannelSecurity security);
-
-    /** Assignments of CHANGE that both flavours have. */
-    static String security(String prefix, ChannelSecurity security) {
-        return prefix + "SSL = " + (security.tls() ? 1 : 0) + ", " + prefix + "SSL_VERIFY_SERVER_CERT = "
-                + (security.verifiesServerCertificate() ? 1 : 0);
-    }
-
-    /** One row for each channel, with the seconds between two attempts to find its source, and the limit of these. */
-    String retries();
-
-    String setRetries(String channel, RetryRule rule);
+    /** @param options at least one */
+    String setOptions(String channel, Map<ChannelOption, String> options);
 
     /** Up to so many events of a file; the channel matters to relay logs only. */
     String events(BinlogCoordinates from, String channel, int limit);
@@ -127,7 +116,7 @@ sealed interface Dialect permits MySqlDialect, MariaDbDialect {
 
     private static void assign(StringBuilder text, String name, String value) {
         if (!value.isEmpty()) {
-            text.append(text.isEmpty() ? "" : ", ").append(name).append(" = ").append(SqlText.quote(value));
+            text.append(text.isEmpty() ? "" : ", ").append(name).append(" = ").append(SqlText.escaped(value));
         }
     }
 

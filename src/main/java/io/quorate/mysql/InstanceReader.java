@@ -69,7 +69,8 @@ final class InstanceReader {
                         .map(answer -> answer.trim().equals("1"))
                         .orElse(false),
                 credentialsAvailable(reading),
-                hindrances(reading).withMissingPrivileges(missingPrivileges(reading)));
+                hindrances(reading).withMissingPrivileges(missingPrivileges(reading)),
+                EventReader.read(reading));
     }
 
     private static Hindrances hindrances(Reading reading) {

@@ -3,9 +3,12 @@ package io.quorate.mysql;
 import io.quorate.model.BinlogCoordinates;
 import io.quorate.model.Instance;
 import io.quorate.model.InstanceKey;
+import io.quorate.model.ScheduledEvents;
+import io.quorate.model.SemiSyncSettings;
 import io.quorate.model.gtid.GtidSet;
 import java.sql.SQLException;
 import java.time.Duration;
+import java.util.List;
 import java.util.Optional;
 
 /** The port over MySQL Connector/J, for all flavours. */
@@ -121,7 +124,7 @@ final class JdbcServerGateway implements ServerGateway {
             if (threads != ReplicationThreads.IO) {
                 new CutOffTransaction(this::readStatus, operations, channel).giveUp(line);
             }
-            return operations.run(line, dialect -> dialect.stop(channel, threads));
+            return operations.stop(line, channel, threads);
         });
     }
 
@@ -203,6 +206,24 @@ final class JdbcServerGateway implements ServerGateway {
             operations.setSwitch(line, ServerProfile::semiSyncReplicaVariable, enabled);
             return true;
         });
+    }
+
+    @Override
+    public void configureSemiSync(SemiSyncSettings wanted) throws ServerException {
+        call(callLimit, line -> {
+            operations.configureSemiSync(line, wanted);
+            return true;
+        });
+    }
+
+    @Override
+    public void enableEvents(List<ScheduledEvents.Name> events) throws ServerException {
+        call(callLimit, line -> new EventSwitch(line, script.introduce(line)).enable(events));
+    }
+
+    @Override
+    public void disableEvents(List<ScheduledEvents.Name> events) throws ServerException {
+        call(callLimit, line -> new EventSwitch(line, script.introduce(line)).disable(events));
     }
 
     @Override

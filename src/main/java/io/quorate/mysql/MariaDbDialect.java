@@ -1,10 +1,10 @@
 package io.quorate.mysql;
 
 import io.quorate.model.BinlogCoordinates;
-import io.quorate.model.ChannelSecurity;
 import io.quorate.model.gtid.GtidSet;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 
 /** MariaDB from 10.6; it kept the old words. A channel is a named connection there, and '' names the default one. */
@@ -93,19 +93,8 @@ record MariaDbDialect() implements Dialect {
     }
 
     @Override
-    public String setSecurity(String channel, ChannelSecurity security) {
-        return "CHANGE MASTER " + SqlText.quote(channel) + " TO " + Dialect.security("MASTER_", security);
-    }
-
-    @Override
-    public String retries() {
-        return "SHOW ALL SLAVES STATUS";
-    }
-
-    @Override
-    public String setRetries(String channel, RetryRule rule) {
-        return "CHANGE MASTER " + SqlText.quote(channel) + " TO MASTER_CONNECT_RETRY = "
-                + rule.pause().toSeconds();
+    public String setOptions(String channel, Map<ChannelOption, String> options) {
+        return "CHANGE MASTER " + SqlText.quote(channel) + " TO " + ChannelOption.assignments("MASTER_", options);
     }
 
     @Override

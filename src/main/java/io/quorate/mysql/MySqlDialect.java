@@ -1,11 +1,11 @@
 package io.quorate.mysql;
 
 import io.quorate.model.BinlogCoordinates;
-import io.quorate.model.ChannelSecurity;
 import io.quorate.model.ServerVersion;
 import io.quorate.model.gtid.GtidSet;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 
 /**
@@ -121,23 +121,8 @@ record MySqlDialect(boolean saysReplica, boolean saysSource, boolean saysBinaryL
     }
 
     @Override
-    public String setSecurity(String channel, ChannelSecurity security) {
-        String publicKey = security.asksForPublicKey() ? ", GET_" + prefix() + "PUBLIC_KEY = 1" : "";
-        return change() + Dialect.security(prefix(), security) + publicKey + forChannel(channel);
-    }
-
-    @Override
-    public String retries() {
-        return "SELECT connection_retry_interval, connection_retry_count"
-                + " FROM performance_schema.replication_connection_configuration ORDER BY channel_name";
-    }
-
-    @Override
-    public String setRetries(String channel, RetryRule rule) {
-        String attempts = rule.attempts().isPresent()
-                ? ", " + prefix() + "RETRY_COUNT = " + rule.attempts().getAsLong()
-                : "";
-        return change() + prefix() + "CONNECT_RETRY = " + rule.pause().toSeconds() + attempts + forChannel(channel);
+    public String setOptions(String channel, Map<ChannelOption, String> options) {
+        return change() + ChannelOption.assignments(prefix(), options) + forChannel(channel);
     }
 
     @Override

@@ -1,14 +1,15 @@
 package io.quorate.mysql;
 
 import io.quorate.model.BinlogCoordinates;
+import io.quorate.model.SemiSyncSettings;
 import io.quorate.model.ServerVersion;
 import io.quorate.model.gtid.GtidSet;
 import java.sql.SQLException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
-import java.util.OptionalLong;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
@@ -22,6 +23,11 @@ final class Operations {
     private static final Duration SLICE = Duration.ofSeconds(2);
     /** {@code Unknown system variable}. */
     private static final int NO_SUCH_VARIABLE = 1193;
+
+    private static final int NO_SUCH_CHANNEL = 3074;
+
+    /** MariaDB's error for an unknown channel. */
+    private static final int NO_SUCH_CONNECTION = 1617;
 
     private final ProbeScript script;
     private @Nullable Dialect dialect;
@@ -43,6 +49,10 @@ final class Operations {
             dialect = known;
         }
         return known;
+    }
+
+    ServerVersion version(Session session) throws SQLException {
+        return script.introduce(session).version();
     }
 
     boolean isMariaDb(Session session) throws SQLException {
@@ -106,6 +116,9 @@ final class Operations {
     void changeSource(Session session, String channel, SourceChange change) throws SQLException {
         SourceChange whole = change.withHeartbeat(heartbeat(session, channel));
         run(session, dialect -> dialect.change(channel, whole));
+        if (change.source().isValid() && needsPublicKey(session, channel)) {
+            run(session, dialect -> dialect.setOptions(channel, Map.of(ChannelOption.GET_PUBLIC_KEY, "1")));
+        }
     }
 
     /** Empty when the server does not tell: that is no reason not to go on. */
@@ -124,24 +137,43 @@ final class Operations {
         }
     }
 
-    /** Empty when there is no channel, or the server does not tell. */
-    Optional<RetryRule> readRetries(Session session) throws SQLException {
-        try {
-            return session.ask(dialect(session).retries()).stream().findFirst().map(Operations::retryRule);
-        } catch (SQLException e) {
-            if (e.getErrorCode() == 0) {
-                throw e;
-            }
-            return Optional.empty();
-        }
+    /** The options that the replica status shows; none if the channel does not exist. */
+    Map<ChannelOption, String> statusOptions(Session session, String channel) throws SQLException {
+        return ChannelOption.read(askInAnyForm(session, dialect(session).replicationStatus()), channel);
     }
 
-    private static RetryRule retryRule(Row row) {
-        return new RetryRule(
-                Duration.ofSeconds(row.numberOrZero("connection_retry_interval", "connect_retry")),
-                row.text("connection_retry_count")
-                        .map(count -> OptionalLong.of(Long.parseLong(count)))
-                        .orElseGet(OptionalLong::empty));
+    /**
+     * Without TLS or the source's RSA key, {@code caching_sha2_password} works only while the source has the account in
+     * its cache. A new source usually has not (error 2061).
+     */
+    private boolean needsPublicKey(Session session, String channel) throws SQLException {
+        if (isMariaDb(session)) {
+            return false;
+        }
+        Map<ChannelOption, String> options = statusOptions(session, channel);
+        return "0".equals(options.get(ChannelOption.GET_PUBLIC_KEY))
+                && "0".equals(options.get(ChannelOption.SSL))
+                && !options.containsKey(ChannelOption.PUBLIC_KEY_PATH);
+    }
+
+    /** A named channel that does not exist counts as stopped, as the default channel does. */
+    boolean stop(Session session, String channel, ReplicationThreads threads) throws SQLException {
+        try {
+            run(session, dialect -> dialect.stop(channel, threads));
+        } catch (SQLException e) {
+            if (e.getErrorCode() != (isMariaDb(session) ? NO_SUCH_CONNECTION : NO_SUCH_CHANNEL)) {
+                throw e;
+            }
+        }
+        return true;
+    }
+
+    void configureSemiSync(Session session, SemiSyncSettings settings) throws SQLException {
+        ServerProfile profile = script.introduceAgain(session);
+        session.askAll(Statements.configureSemiSync(
+                settings,
+                profile.has("rpl_semi_sync_source_enabled"),
+                profile.version().isMariaDb()));
     }
 
     /** Empty when nothing is logged. */

@@ -18,10 +18,13 @@ enum Part {
     HELD_LOCKS(Need.WANTED),
     /** Status of semi-synchronous replication. */
     SEMI_SYNC_STATUS(Need.WANTED),
+    /** Scheduled events; once a primary is dead, its replicas cannot tell which were enabled. */
+    EVENTS(Need.WANTED),
     /** Members of the replication group. */
     GROUP(Need.WANTED),
     /** SQL nodes of an NDB cluster. */
     NDB_NODES(Need.WANTED),
+
     /** Seconds since the start. */
     UPTIME(Need.SELDOM),
     /** How many clients were refused for want of a connection, since the start. */

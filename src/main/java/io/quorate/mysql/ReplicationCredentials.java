@@ -1,6 +1,9 @@
 package io.quorate.mysql;
 
 import io.quorate.model.Secret;
+import io.quorate.model.ServerVersion;
+import java.nio.charset.StandardCharsets;
+import java.util.Optional;
 
 /**
  * The account with which a replica connects to its source, and the files it proves itself with. Empty texts mean "as it
@@ -19,5 +22,16 @@ public record ReplicationCredentials(String user, Secret password, String tlsCa,
 
     public static ReplicationCredentials of(String user, Secret password) {
         return new ReplicationCredentials(user, password, "", "", "");
+    }
+
+    /** Why {@code CHANGE REPLICATION SOURCE TO} would reject the password. Never quotes it. */
+    public Optional<String> whyUnusableOn(ServerVersion version) {
+        int limit = version.isMariaDb() ? 96 : 32;
+        if (password.reveal().getBytes(StandardCharsets.UTF_8).length > limit) {
+            return Optional.of("the password is longer than " + limit + " bytes");
+        }
+        return !version.isMariaDb() && password.reveal().contains("\n")
+                ? Optional.of("the password contains a line break")
+                : Optional.empty();
     }
 }

@@ -93,7 +93,8 @@ final class Row {
         try {
             return OptionalLong.of(Long.parseLong(text.trim()));
         } catch (NumberFormatException e) {
-            return OptionalLong.empty();
+            // Unsigned variables such as the semi-sync timeout reach 2^64 - 1.
+            return text.trim().matches("[0-9]+") ? OptionalLong.of(Long.MAX_VALUE) : OptionalLong.empty();
         }
     }
 }

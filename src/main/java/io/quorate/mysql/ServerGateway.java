@@ -3,8 +3,11 @@ package io.quorate.mysql;
 import io.quorate.model.BinlogCoordinates;
 import io.quorate.model.Instance;
 import io.quorate.model.InstanceKey;
+import io.quorate.model.ScheduledEvents;
+import io.quorate.model.SemiSyncSettings;
 import io.quorate.model.gtid.GtidSet;
 import java.time.Duration;
+import java.util.List;
 import java.util.Optional;
 
 /**
@@ -119,6 +122,18 @@ public interface ServerGateway extends AutoCloseable {
 
     /** Switches the acknowledging side of semi-synchronous replication; takes effect when the I/O thread restarts. */
     void setSemiSyncReplica(boolean enabled) throws ServerException;
+
+    /** Sets how the source side of semi-sync waits; does not enable it. */
+    void configureSemiSync(SemiSyncSettings settings) throws ServerException;
+
+    /**
+     * Enables these events on a writable server and starts the scheduler. If the scheduler was off, other enabled events are
+     * disabled first, so that they do not begin to run.
+     */
+    void enableEvents(List<ScheduledEvents.Name> events) throws ServerException;
+
+    /** Marks these events as replica-side disabled. {@code super_read_only} is cleared meanwhile; {@code read_only} is not. */
+    void disableEvents(List<ScheduledEvents.Name> events) throws ServerException;
 
     /** Ends the statement that a connection runs; the connection lives on. No error when it runs none. */
     void killQuery(long connectionId) throws ServerException;

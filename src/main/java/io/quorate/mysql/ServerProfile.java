@@ -72,6 +72,9 @@ record ServerProfile(
         if (has("group_replication_group_name")) {
             forms.put(Part.GROUP, List.of(GROUP.formatted(", member_role"), GROUP.formatted("")));
         }
+        if (has("event_scheduler")) {
+            forms.put(Part.EVENTS, List.of(EventReader.QUERY));
+        }
         if (version.isNdb()) {
             forms.put(Part.NDB_NODES, List.of(NDB_NODES));
         }

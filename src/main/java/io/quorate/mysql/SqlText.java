@@ -1,5 +1,7 @@
 package io.quorate.mysql;
 
+import java.sql.SQLException;
+
 /** Texts inside statements. Names come from servers and users, so none of them may end the literal it stands in. */
 final class SqlText {
 
@@ -20,6 +22,27 @@ final class SqlText {
             }
         }
         return "'" + text.replace("'", "''") + "'";
+    }
+
+    /**
+     * A string literal for passwords and paths. It cannot end early in any {@code sql_mode}, but keeps its value only
+     * inside {@link #withEscapes}.
+     */
+    static String escaped(String text) {
+        return "'" + text.replace("\\", "\\\\").replace("'", "''") + "'";
+    }
+
+    /** Runs statements with {@code NO_BACKSLASH_ESCAPES} off. */
+    static <T> T withEscapes(Session session, Calls.OnSession<T> work) throws SQLException {
+        return Cleanup.after(session, "SET SESSION sql_mode = DEFAULT", same -> {
+            session.ask("SET SESSION sql_mode = ''");
+            return work.on(session);
+        });
+    }
+
+    /** An identifier, in any {@code sql_mode}. */
+    static String identifier(String name) {
+        return "`" + name.replace("`", "``") + "`";
     }
 
     /** Without trailing semicolons and blanks; queries of the configuration often end in one. */

@@ -1,11 +1,15 @@
 package io.quorate.mysql;
 
 import io.quorate.model.BinlogCoordinates;
-import io.quorate.model.ChannelSecurity;
+import io.quorate.model.InstanceKey;
+import io.quorate.model.ScheduledEvents;
 import io.quorate.model.Secret;
+import io.quorate.model.SemiSyncSettings;
 import io.quorate.model.ServerVersion;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 
 /**
  * The statements that a server of that version would be sent, for people who want to see them first. Pure texts; a
@@ -52,8 +56,10 @@ public final class Statements {
         return dialect.setCredentials(channel, credentials);
     }
 
-    public String setSecurity(String channel, ChannelSecurity security) {
-        return dialect.setSecurity(channel, security);
+    /** With a stand-in for the options, which are read when the statement is sent. */
+    public String copyOptions(String channel, InstanceKey from) {
+        return dialect.setOptions(
+                channel, Map.of(ChannelOption.SSL, "<this and the other connection options of " + from + ">"));
     }
 
     public String resetReplication(String channel) {
@@ -88,5 +94,34 @@ public final class Statements {
 
     public String readStatus() {
         return dialect.replicationStatus().get(0);
+    }
+
+    /** @param status {@code ENABLE} or {@code DISABLE ON REPLICA} */
+    public static List<String> alterEvents(List<ScheduledEvents.Name> events, String status) {
+        List<String> all = new ArrayList<>(List.of("SET sql_log_bin = 0"));
+        events.forEach(event -> all.add(EventSwitch.statement("<unchanged>", event, status)));
+        all.add("SET sql_log_bin = 1");
+        return all;
+    }
+
+    /** With the variable names that are usual for the version. */
+    public List<String> configureSemiSync(SemiSyncSettings settings) {
+        return configureSemiSync(
+                settings,
+                dialect instanceof MySqlDialect mysql && mysql.saysSource(),
+                dialect instanceof MariaDbDialect);
+    }
+
+    static List<String> configureSemiSync(SemiSyncSettings settings, boolean hasNewNames, boolean isMariaDb) {
+        String set = "SET GLOBAL rpl_semi_sync_" + (hasNewNames ? "source_" : "master_");
+        String replica = hasNewNames ? "replica" : "slave";
+        List<String> all = new ArrayList<>();
+        all.add(set + "timeout = " + settings.timeout().toMillis());
+        all.add(set + "wait_no_" + replica + " = " + (settings.waitsAlone() ? 1 : 0));
+        all.add(set + "wait_point = " + (settings.isLossless() ? "AFTER_SYNC" : "AFTER_COMMIT"));
+        if (!isMariaDb) {
+            all.add(set + "wait_for_" + replica + "_count = " + settings.waitForReplicas());
+        }
+        return all;
     }
 }

@@ -25,6 +25,7 @@ final class Variables {
             "server_uuid",
             "read_only",
             "super_read_only",
+            "event_scheduler",
             "log_bin",
             "log_replica_updates",
             "log_slave_updates",

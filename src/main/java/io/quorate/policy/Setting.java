@@ -55,6 +55,15 @@ public enum Setting {
                             policy.recovery().with(policy.recovery().others().with(rule)))
                     .with(policy.analysis().enforcingExactSemiSync(rule == SemiSyncRule.EXACT))),
 
+    MOVE_EVENTS(
+            "moveScheduledEvents",
+            "Move running scheduled events to the new primary in a takeover or failover, and disable them in a rejoin.",
+            List.of("MoveScheduledEvents"),
+            Form.FLAG,
+            (policy, cluster) -> policy.recovery().promotion().movesEvents(),
+            (policy, isOn) -> policy.with(
+                    policy.recovery().with(policy.recovery().promotion().movingEvents(isOn)))),
+
     RECOVERY_BLOCK(
             "recoveryBlockSeconds",
             "How long it is left alone after a recovery, unless somebody acknowledges that.",

@@ -102,6 +102,9 @@ final class ServerSketch {
     boolean semiSyncSource;
     boolean semiSyncActive;
     int waitFor = 1;
+    boolean semiSyncPlugins;
+    ScheduledEvents.Access eventAccess = ScheduledEvents.Access.FULL;
+    final List<ScheduledEvents.Event> events = new ArrayList<>();
     Duration semiSyncTimeout = Duration.ofSeconds(10);
     boolean afterSync = true;
     boolean waitsWithoutReplicas = true;
@@ -195,7 +198,8 @@ final class ServerSketch {
                 clusterDomain,
                 pseudoGtid,
                 credentials,
-                new Hindrances(full, waitsFor).withMissingPrivileges(missingPrivileges));
+                new Hindrances(full, waitsFor).withMissingPrivileges(missingPrivileges),
+                new ScheduledEvents(ScheduledEvents.Scheduler.ON, eventAccess, events));
     }
 
     String uuid() {
@@ -321,8 +325,12 @@ final class ServerSketch {
         return named == null ? part : named.uuid() + part.substring(colon);
     }
 
+    void addEvent(String event, ScheduledEvents.Status status) {
+        events.add(new ScheduledEvents.Event(new ScheduledEvents.Name("app", event), status));
+    }
+
     private SemiSync semiSync() {
-        boolean available = semiSyncSource || semiSyncReplica || semiSyncActive;
+        boolean available = semiSyncPlugins || semiSyncSource || semiSyncReplica || semiSyncActive;
         return new SemiSync(
                 available,
                 semiSyncSource,

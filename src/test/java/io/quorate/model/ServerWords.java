@@ -154,6 +154,11 @@ final class ServerWords {
     }
 
     private static void semiSyncAndGroups() {
+        value("runs-event", (s, v) -> s.addEvent(v, ScheduledEvents.Status.ENABLED));
+        value("has-event", (s, v) -> s.addEvent(v, ScheduledEvents.Status.DISABLED));
+        value("handed-over-event", (s, v) -> s.addEvent(v, ScheduledEvents.Status.HANDED_OVER));
+        value("event-access", (s, v) -> s.eventAccess = ScheduledEvents.Access.valueOf(v));
+        flag("semi-sync-plugins", s -> s.semiSyncPlugins = true);
         flag("semi-sync-source", s -> s.semiSyncSource = true);
         flag("semi-sync-active", s -> s.semiSyncActive = s.semiSyncSource = true);
         flag("semi-sync-replica", s -> s.semiSyncReplica = true);

@@ -9,8 +9,8 @@ import io.quorate.model.ServerVersion;
 import io.quorate.model.gtid.GtidSet;
 import io.quorate.mysql.SourceChange.Positioning;
 import java.time.Duration;
+import java.util.Map;
 import java.util.Optional;
-import java.util.OptionalLong;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -59,13 +59,14 @@ class DialectTest {
 
     @Test
     void aChannelIsToldHowToLookForALostSource() {
-        RetryRule rule = new RetryRule(Duration.ofSeconds(5), OptionalLong.of(100));
-        assertThat(mysql("8.0.31").setRetries("c", rule))
+        Map<ChannelOption, String> rule = Map.of(ChannelOption.CONNECT_RETRY, "5", ChannelOption.RETRY_COUNT, "100");
+        assertThat(mysql("8.0.31").setOptions("c", rule))
                 .isEqualTo("CHANGE REPLICATION SOURCE TO SOURCE_CONNECT_RETRY = 5, SOURCE_RETRY_COUNT = 100"
                         + " FOR CHANNEL 'c'");
-        assertThat(mysql("5.7.22").setRetries("", rule))
+        assertThat(mysql("5.7.22").setOptions("", rule))
                 .startsWith("CHANGE MASTER TO MASTER_CONNECT_RETRY = 5, MASTER_RETRY_COUNT = 100");
-        assertThat(mariaDb().setRetries("c", rule)).isEqualTo("CHANGE MASTER 'c' TO MASTER_CONNECT_RETRY = 5");
+        assertThat(mariaDb().setOptions("c", Map.of(ChannelOption.CONNECT_RETRY, "5")))
+                .isEqualTo("CHANGE MASTER 'c' TO MASTER_CONNECT_RETRY = 5");
     }
 
     @Test

@@ -44,7 +44,8 @@ class HarmlessMonitoringIT {
         server.execute(
                 "CREATE DATABASE IF NOT EXISTS meta",
                 "CREATE TABLE meta.beat (seconds INT PRIMARY KEY)",
-                "INSERT INTO meta.beat VALUES (1)");
+                "INSERT INTO meta.beat VALUES (1)",
+                "GRANT SELECT ON meta.* TO quorate");
     }
 
     @AfterAll
@@ -95,7 +96,7 @@ class HarmlessMonitoringIT {
     @Test
     void aDistantPrimaryIsHealthyAgainAfterAPause() {
         try (StallableLink link = StallableLink.to(server.port())) {
-            link.slowBy(Duration.ofMillis(150));
+            link.setRoundTrip(Duration.ofMillis(300));
             try (Monitor monitor = new Monitor(new InstanceKey("127.0.0.1", link.port()), withLagQuery("SELECT 1"))) {
                 monitor.await(Observation::isLastCheckValid);
                 link.stall();

@@ -9,7 +9,6 @@ import java.sql.SQLException;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
-import java.util.OptionalLong;
 import org.junit.jupiter.api.Test;
 
 class OperationsTest {
@@ -106,7 +105,11 @@ class OperationsTest {
     private String changed(FakeSession session, SourceChange.Positioning positioning) throws SQLException {
         operations.changeSource(
                 session, "", new SourceChange(new InstanceKey("db2", 3306), positioning, Optional.empty()));
-        return last(session).get(0);
+        return session.sent.stream()
+                .flatMap(List::stream)
+                .filter(sql -> sql.startsWith("CHANGE"))
+                .reduce((earlier, later) -> later)
+                .orElseThrow();
     }
 
     @Test
@@ -130,18 +133,6 @@ class OperationsTest {
                 .answers("SHOW ALL SLAVES STATUS", Row.of("Connection_name", "", "Slave_heartbeat_period", "11.000"));
         assertThat(changed(session, SourceChange.Positioning.MARIADB_GTID))
                 .endsWith(", MASTER_USE_GTID = slave_pos, MASTER_HEARTBEAT_PERIOD = 11.000");
-    }
-
-    @Test
-    void whatAReplicaDoesAboutALostSourceIsReadWhereTheServerTells() throws SQLException {
-        FakeSession mysql = FakeSession.of("8.0.31")
-                .answers(
-                        "SELECT connection_retry_interval",
-                        Row.of("CONNECTION_RETRY_INTERVAL", "5", "CONNECTION_RETRY_COUNT", "86400"));
-        assertThat(operations.readRetries(mysql))
-                .contains(new RetryRule(Duration.ofSeconds(5), OptionalLong.of(86_400)));
-        mysql.fails("SELECT connection_retry_interval", 1142);
-        assertThat(operations.readRetries(mysql)).isEmpty();
     }
 
     @Test

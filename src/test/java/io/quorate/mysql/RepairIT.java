@@ -162,9 +162,9 @@ class RepairIT {
             throws ServerException {
         ReplicationCredentials right = ReplicationCredentials.of("repl", Secret.of("repl"));
         if (distribution.isMariaDb()) {
-            assertThat(replica.channelSettings().readCredentials()).isEmpty();
+            assertThat(replica.channelSettings().readCredentials("")).isEmpty();
         } else {
-            assertThat(replica.channelSettings().readCredentials()).contains(right);
+            assertThat(replica.channelSettings().readCredentials("")).contains(right);
         }
         replica.stopReplication("", ReplicationThreads.BOTH);
         replica.channelSettings().setCredentials("", ReplicationCredentials.of("nobody", Secret.of("it's")));

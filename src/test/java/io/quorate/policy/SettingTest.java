@@ -40,6 +40,7 @@ class SettingTest {
             Map.entry(Setting.LAG_LIMIT, "3"),
             Map.entry(Setting.RELAY_LOGS, "wait-long"),
             Map.entry(Setting.NEVER_PROMOTE, "^backup|:3307$"),
+            Map.entry(Setting.MOVE_EVENTS, "false"),
             Map.entry(Setting.REPLACE_REFUSING, "120"),
             Map.entry(Setting.REFUSE_KNOWN_LOSS, "true"),
             Map.entry(Setting.PREVENT_LAST_RESORT, "true"),

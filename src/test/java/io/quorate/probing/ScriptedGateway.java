@@ -9,7 +9,9 @@ import io.quorate.model.InstanceKey;
 import io.quorate.model.Place;
 import io.quorate.model.ProbeFailure;
 import io.quorate.model.ReplicationLag;
+import io.quorate.model.ScheduledEvents;
 import io.quorate.model.SemiSync;
+import io.quorate.model.SemiSyncSettings;
 import io.quorate.model.ServerVersion;
 import io.quorate.model.gtid.GtidSet;
 import io.quorate.mysql.BinaryLogs;
@@ -167,6 +169,21 @@ final class ScriptedGateway implements ServerGateway {
 
     @Override
     public void killQuery(long connectionId) {
+        throw new UnsupportedOperationException();
+    }
+
+    @Override
+    public void configureSemiSync(SemiSyncSettings settings) throws ServerException {
+        throw new UnsupportedOperationException();
+    }
+
+    @Override
+    public void enableEvents(List<ScheduledEvents.Name> events) throws ServerException {
+        throw new UnsupportedOperationException();
+    }
+
+    @Override
+    public void disableEvents(List<ScheduledEvents.Name> events) throws ServerException {
         throw new UnsupportedOperationException();
     }
 

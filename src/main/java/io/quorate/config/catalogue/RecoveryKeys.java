@@ -141,6 +141,10 @@ final class RecoveryKeys {
                     .from(Origin.QUORATE)
                     .says("In a planned takeover nobody may be able to write for longer than this; else the primary is"
                             + " opened again. From 100 to 60000."),
+            flag("MoveScheduledEvents", true)
+                    .from(Origin.QUORATE)
+                    .says(
+                            "Move running scheduled events to the new primary in a takeover or failover, and disable them in a rejoin."),
             flag("FailRecoveryOnFailedPostFailoverProcesses", false)
                     .from(Origin.PROXYSQL)
                     .says("A failing hook after a recovery marks it as failed; nothing is undone. Hooks that end in `&`"

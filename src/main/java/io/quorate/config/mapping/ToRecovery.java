@@ -57,7 +57,9 @@ public final class ToRecovery {
 
     private static RecoveryPolicy.Promotion promotion(Configuration c) {
         return new RecoveryPolicy.Promotion(
-                c.flag("ApplyMySQLPromotionAfterMasterFailover"), c.flag("MasterFailoverDetachReplicaMasterHost"));
+                c.flag("ApplyMySQLPromotionAfterMasterFailover"),
+                c.flag("MasterFailoverDetachReplicaMasterHost"),
+                c.flag("MoveScheduledEvents"));
     }
 
     private static RecoveryPolicy.Lost lost(Configuration c, String owner) {

@@ -107,7 +107,12 @@ final class TakeoverNouns {
         }
         Ended ended = (Ended) told;
         if (!ended.result().isSuccessful()) {
-            throw new Rejected(NOT_RECOVERED, String.join("; ", ended.result().errors()));
+            String promoted = ended.result()
+                    .successor()
+                    .map(key -> key + " is the new primary, but: ")
+                    .orElse("");
+            throw new Rejected(
+                    NOT_RECOVERED, promoted + String.join("; ", ended.result().errors()));
         }
         return Reply.of(TakeoverDocument.of(ended.uid(), ended.result()));
     }

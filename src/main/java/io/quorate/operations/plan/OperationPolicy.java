@@ -21,6 +21,7 @@ import java.util.function.Predicate;
  *     PromotionIgnoreHostnameFilters})
  * @param pseudoGtid how logs are matched where there are no global transaction ids
  * @param ranking how a replica is chosen as the source of its siblings
+ * @param movesEvents the {@code moveScheduledEvents} setting of the cluster with this primary
  */
 public record OperationPolicy(
         ReplicationCompatibility compatibility,
@@ -32,7 +33,8 @@ public record OperationPolicy(
         boolean closesWithSuper,
         Predicate<InstanceKey> mayNotLead,
         PseudoGtid pseudoGtid,
-        ReplicaRanking ranking) {
+        ReplicaRanking ranking,
+        Predicate<InstanceKey> movesEvents) {
 
     public static final OperationPolicy DEFAULTS = new OperationPolicy(
             ReplicationCompatibility.DEFAULT,
@@ -72,7 +74,8 @@ public record OperationPolicy(
                 closesWithSuper,
                 mayNotLead,
                 pseudoGtid,
-                ReplicaRanking.NONE);
+                ReplicaRanking.NONE,
+                primary -> true);
     }
 
     public OperationPolicy rankingBy(ReplicaRanking newRanking) {
@@ -86,7 +89,8 @@ public record OperationPolicy(
                 closesWithSuper,
                 mayNotLead,
                 pseudoGtid,
-                newRanking);
+                newRanking,
+                movesEvents);
     }
 
     /** The same with another rule of who acknowledges commits. */
@@ -101,7 +105,8 @@ public record OperationPolicy(
                 closesWithSuper,
                 mayNotLead,
                 pseudoGtid,
-                ranking);
+                ranking,
+                movesEvents);
     }
 
     /** The same with markers to match logs by. */
@@ -116,6 +121,22 @@ public record OperationPolicy(
                 closesWithSuper,
                 mayNotLead,
                 rule,
-                ranking);
+                ranking,
+                movesEvents);
+    }
+
+    public OperationPolicy movingEvents(Predicate<InstanceKey> isWanted) {
+        return new OperationPolicy(
+                compatibility,
+                thresholds,
+                atOnce,
+                patience,
+                alignment,
+                semiSync,
+                closesWithSuper,
+                mayNotLead,
+                pseudoGtid,
+                ranking,
+                isWanted);
     }
 }

@@ -1,9 +1,13 @@
 package io.quorate.operations.plan;
 
+import io.quorate.model.Amount;
 import io.quorate.model.InstanceKey;
+import io.quorate.model.ScheduledEvents;
+import io.quorate.model.SemiSyncSettings;
 import io.quorate.model.gtid.Gtid;
 import io.quorate.model.gtid.GtidSet;
 import java.time.Duration;
+import java.util.List;
 import java.util.OptionalInt;
 
 /**
@@ -53,6 +57,10 @@ public sealed interface ServerAction {
         T askForCopy(AskForCopy action);
 
         T takeCopy(TakeCopy action);
+
+        T configureSemiSync(ConfigureSemiSync action);
+
+        T switchEvents(SwitchEvents action);
     }
 
     /** The SQL thread must be stopped (MariaDB: both threads); zero for no delay. */
@@ -86,6 +94,42 @@ public sealed interface ServerAction {
         @Override
         public <T> T match(Cases<T> cases) {
             return cases.skip(this);
+        }
+    }
+
+    /** Sets how the source side of semi-sync waits. */
+    record ConfigureSemiSync(SemiSyncSettings settings) implements ServerAction {
+        @Override
+        public String describe() {
+            return "set semi-sync to wait " + settings.timeout().toMillis() + " ms for "
+                    + Amount.of(settings.waitForReplicas(), "replica");
+        }
+
+        @Override
+        public <T> T match(Cases<T> cases) {
+            return cases.configureSemiSync(this);
+        }
+    }
+
+    /** Enables scheduled events on a primary, or disables them on a server that gives up that role. */
+    record SwitchEvents(List<ScheduledEvents.Name> events, boolean isEnabled) implements ServerAction {
+        public SwitchEvents {
+            events = List.copyOf(events);
+        }
+
+        @Override
+        public String describe() {
+            return (isEnabled ? "enable" : "disable") + " scheduled events " + events;
+        }
+
+        @Override
+        public Duration limit() {
+            return Step.STATEMENT_LIMIT.plusSeconds(events.size());
+        }
+
+        @Override
+        public <T> T match(Cases<T> cases) {
+            return cases.switchEvents(this);
         }
     }
 

@@ -1,6 +1,5 @@
 package io.quorate.operations.plan;
 
-import io.quorate.model.ChannelSecurity;
 import io.quorate.model.InstanceKey;
 import io.quorate.model.ReplicationChannel.Positioning;
 import io.quorate.model.gtid.GtidSet;
@@ -330,14 +329,13 @@ public sealed interface Step {
     }
 
     /**
-     * A server that was never a replica gets the replication account of another one, its way to encrypt, and its patience
-     * with a source that is gone. Done as well when the other one does not tell its account: this one may have one from
+     * A server that was never a replica gets the replication account of another one, and its
+     * connection options. Done as well when the other one does not tell its account: this one may have one from
      * earlier days.
      *
-     * @param security of the lender's channel
+     * @param lenderChannel the channel that is copied
      */
-    record BorrowAccount(InstanceKey key, String channel, InstanceKey lender, ChannelSecurity security)
-            implements Step {
+    record BorrowAccount(InstanceKey key, String channel, InstanceKey lender, String lenderChannel) implements Step {
         @Override
         public String describe() {
             return "take over the replication account of " + lender + on(channel);

@@ -71,6 +71,19 @@ final class ActionCalls implements ServerAction.Cases<Call> {
     }
 
     @Override
+    public Call configureSemiSync(ServerAction.ConfigureSemiSync action) {
+        return statement(() -> line.configureSemiSync(action.settings()));
+    }
+
+    @Override
+    public Call switchEvents(ServerAction.SwitchEvents action) {
+        return statement(
+                action.isEnabled()
+                        ? () -> line.enableEvents(action.events())
+                        : () -> line.disableEvents(action.events()));
+    }
+
+    @Override
     public Call injectEmpty(ServerAction.InjectEmpty action) {
         return statement(() -> line.history().injectEmpty(action.gtid()));
     }
@@ -183,7 +196,7 @@ final class ActionCalls implements ServerAction.Cases<Call> {
     public Call renewAccount(ServerAction.RenewAccount action) {
         return () -> {
             Optional<ReplicationCredentials> credentials =
-                    line.channelSettings().readCredentials();
+                    line.channelSettings().readCredentials(action.channel());
             if (credentials.isEmpty()) {
                 return Optional.of("the server tells no account for replication; is ReplicationCredentialsQuery set?");
             }

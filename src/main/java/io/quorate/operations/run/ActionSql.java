@@ -6,6 +6,7 @@ import io.quorate.mysql.Statements;
 import io.quorate.operations.plan.ServerAction;
 import java.util.Collections;
 import java.util.List;
+import java.util.stream.Stream;
 
 /** The statements that an action sends, for people to read; what is known only then stands in angle brackets. */
 final class ActionSql implements ServerAction.Cases<List<String>> {
@@ -25,6 +26,21 @@ final class ActionSql implements ServerAction.Cases<List<String>> {
     @Override
     public List<String> skip(ServerAction.SkipTransaction action) {
         return action.byId() ? injected("<the id of the transaction that fails>") : sql.skipNext(action.channel());
+    }
+
+    @Override
+    public List<String> configureSemiSync(ServerAction.ConfigureSemiSync action) {
+        return sql.configureSemiSync(action.settings());
+    }
+
+    @Override
+    public List<String> switchEvents(ServerAction.SwitchEvents action) {
+        return action.isEnabled()
+                ? Stream.concat(
+                                Stream.of("SET GLOBAL event_scheduler = ON"),
+                                Statements.alterEvents(action.events(), "ENABLE").stream())
+                        .toList()
+                : Statements.alterEvents(action.events(), "DISABLE ON REPLICA");
     }
 
     @Override

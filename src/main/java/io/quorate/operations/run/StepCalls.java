@@ -6,7 +6,6 @@ import io.quorate.model.gtid.GtidSet;
 import io.quorate.mysql.ChannelSettings;
 import io.quorate.mysql.ReplicationCredentials;
 import io.quorate.mysql.ReplicationThreads;
-import io.quorate.mysql.RetryRule;
 import io.quorate.mysql.ServerException;
 import io.quorate.mysql.ServerGateway;
 import io.quorate.mysql.SourceChange;
@@ -198,16 +197,13 @@ final class StepCalls implements Step.Cases<StepCalls.Call> {
     public Call borrowAccount(Step.BorrowAccount step) {
         return () -> {
             ChannelSettings lender = lines.to(step.lender()).channelSettings();
-            Optional<ReplicationCredentials> account = lender.readCredentials();
-            Optional<RetryRule> retries = lender.readRetries();
+            Optional<ReplicationCredentials> account = lender.readCredentials(step.lenderChannel());
             ChannelSettings own = line.channelSettings();
-            own.setSecurity(step.channel(), step.security());
+            own.adoptOptions(step.channel(), lender.readOptions(step.lenderChannel()));
             if (account.isPresent()) {
                 own.setCredentials(step.channel(), account.get());
             }
-            if (retries.isPresent()) {
-                own.setRetries(step.channel(), retries.get());
-            }
+
             return Optional.empty();
         };
     }

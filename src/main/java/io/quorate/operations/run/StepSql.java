@@ -102,7 +102,7 @@ final class StepSql implements Step.Cases<List<String>> {
     public List<String> borrowAccount(Step.BorrowAccount step) {
         ReplicationCredentials shown =
                 ReplicationCredentials.of("<account of " + step.lender() + ">", Secret.of("<hidden>"));
-        return List.of(sql.setSecurity(step.channel(), step.security()), sql.setCredentials(step.channel(), shown));
+        return List.of(sql.copyOptions(step.channel(), step.lender()), sql.setCredentials(step.channel(), shown));
     }
 
     @Override

@@ -5,6 +5,8 @@ import io.quorate.model.InstanceKey;
 import io.quorate.model.Member;
 import io.quorate.model.ReplicationChannel;
 import io.quorate.model.SemiSync;
+import io.quorate.model.SemiSyncSettings;
+import io.quorate.operations.plan.EventHandover;
 import io.quorate.operations.plan.Plan;
 import io.quorate.operations.plan.Position;
 import io.quorate.operations.plan.ServerAction;
@@ -56,6 +58,7 @@ final class PromotionSteps {
             steps.add(new Step.StopReplication(key, channel, Step.Threads.BOTH));
             steps.add(back(partner, catchUp));
         }
+        semiSyncSettings(partner, followers).ifPresent(steps::add);
         waitingForAcknowledgements(partner, followers).ifPresent(steps::add);
         if (!partner.wasStopped()) {
             steps.add(new Step.StartReplication(key, channel, Step.Threads.BOTH));
@@ -74,6 +77,16 @@ final class PromotionSteps {
                         partner.key(), channel, failed, partner.positioning().orElseThrow()));
     }
 
+    private Optional<Step> semiSyncSettings(Contender successor, List<Follower> followers) {
+        return failure.topology()
+                .member(failed)
+                .flatMap(Member::instance)
+                .filter(old -> policy.promotion().isApplied())
+                .flatMap(old -> SemiSyncSettings.inherited(
+                        old.semiSync(), successor.instance().semiSync(), acknowledgers(followers)))
+                .map(settings -> new Step.Perform(successor.key(), new ServerAction.ConfigureSemiSync(settings)));
+    }
+
     private Optional<Step> waitingForAcknowledgements(Contender successor, List<Follower> followers) {
         boolean isWanted = successor.instance().semiSync().priority() > 0 || inheritsWaiting(successor, followers);
         return isWanted
@@ -89,15 +102,18 @@ final class PromotionSteps {
      */
     private boolean inheritsWaiting(Contender successor, List<Follower> followers) {
         SemiSync own = successor.instance().semiSync();
-        long giving = followers.stream()
+        return isWaitingForAcknowledgements(failed)
+                && !own.sourceEnabled()
+                && acknowledgers(followers) >= Math.max(1, own.waitForReplicas());
+    }
+
+    private static long acknowledgers(List<Follower> followers) {
+        return followers.stream()
                 .map(Follower::replica)
                 .filter(replica -> !replica.wasStopped())
                 .map(Contender::instance)
                 .filter(replica -> replica.semiSync().replicaEnabled())
                 .count();
-        return isWaitingForAcknowledgements(failed)
-                && !own.sourceEnabled()
-                && giving >= Math.max(1, own.waitForReplicas());
     }
 
     Plan opening(InstanceKey successor) {
@@ -121,6 +137,7 @@ final class PromotionSteps {
         }
         if (policy.promotion().isApplied()) {
             steps.add(new Step.ResetReplication(key, channel));
+            semiSyncSettings(successor, followers).ifPresent(steps::add);
             waitingForAcknowledgements(successor, followers).ifPresent(steps::add);
         } else if (policy.promotion().isDetachedOtherwise()) {
             steps.add(new Step.DetachSource(key, channel, failed));
@@ -182,6 +199,12 @@ final class PromotionSteps {
         if (isWaitingForAcknowledgements(server)) {
             steps.add(new Step.SetSemiSync(server, Step.SetSemiSync.Side.SOURCE, false));
         }
+        failure.topology()
+                .member(server)
+                .flatMap(Member::instance)
+                .filter(old -> policy.promotion().movesEvents())
+                .flatMap(EventHandover::fencing)
+                .ifPresent(steps::add);
         return Plan.of(Stage.of("Try to fence " + server, new Strand(server, IfItFails.NOTE, steps)));
     }
 

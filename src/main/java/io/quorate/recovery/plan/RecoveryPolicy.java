@@ -232,10 +232,19 @@ public record RecoveryPolicy(
      * @param isApplied {@code ApplyMySQLPromotionAfterMasterFailover}: forget the source and become writable
      * @param isDetachedOtherwise {@code MasterFailoverDetachReplicaMasterHost}: when the above is off, cut the promoted
      *     server off its old source
+     * @param movesEvents {@code MoveScheduledEvents}: scheduled events run on the new primary instead of the old one
      */
-    public record Promotion(boolean isApplied, boolean isDetachedOtherwise) {
+    public record Promotion(boolean isApplied, boolean isDetachedOtherwise, boolean movesEvents) {
 
         public static final Promotion DEFAULT = new Promotion(true, false);
+
+        public Promotion(boolean isApplied, boolean isDetachedOtherwise) {
+            this(isApplied, isDetachedOtherwise, true);
+        }
+
+        public Promotion movingEvents(boolean isWanted) {
+            return new Promotion(isApplied, isDetachedOtherwise, isWanted);
+        }
     }
 
     /**

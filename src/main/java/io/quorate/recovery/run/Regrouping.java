@@ -4,6 +4,7 @@ import io.quorate.model.BinlogCoordinates;
 import io.quorate.model.InstanceKey;
 import io.quorate.model.Member;
 import io.quorate.model.RecoveryRecord;
+import io.quorate.operations.plan.EventHandover;
 import io.quorate.operations.plan.Plan;
 import io.quorate.operations.plan.Position;
 import io.quorate.operations.plan.Step;
@@ -14,6 +15,7 @@ import io.quorate.recovery.plan.Measurement;
 import io.quorate.recovery.plan.PrimaryFailure;
 import io.quorate.recovery.plan.PromotionPoint;
 import io.quorate.recovery.plan.RecoveryPlan;
+import io.quorate.recovery.plan.RecoveryPolicy;
 import io.quorate.recovery.run.Repair.Repaired;
 import java.util.ArrayList;
 import java.util.List;
@@ -64,11 +66,24 @@ final class Regrouping {
             }
             CompletionStage<List<String>> hindrances = checkCommits(failure, plan, measurement, moved);
             return settle(failure, plan, moved, measurement)
+                    .thenCompose(fenced -> enableEvents(failure, successor).thenApply(done -> fenced))
                     .thenCompose(fenced -> coordinates.thenCombine(
                             hindrances,
                             (at, reasons) ->
                                     new Repaired(succeeded(failure, plan, at).failing(reasons), fenced)));
         });
+    }
+
+    private CompletionStage<Void> enableEvents(PrimaryFailure failure, InstanceKey successor) {
+        RecoveryPolicy.Promotion promotion = place.policy().promotion();
+        return failure.topology()
+                .member(failure.failed())
+                .flatMap(Member::instance)
+                .map(old -> old.events().running())
+                .filter(events -> !events.isEmpty() && promotion.isApplied() && promotion.movesEvents())
+                .map(events -> place.run(EventHandover.switching(successor, events, true))
+                        .thenAccept(report -> report.failures().forEach(strand -> progress.error(strand.stateLeft()))))
+                .orElseGet(() -> CompletableFuture.completedFuture(null));
     }
 
     /** Sorts the replicas that do not follow into pending and lost; the result is why that was interrupted, if it was. */

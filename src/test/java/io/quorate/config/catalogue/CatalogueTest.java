@@ -98,6 +98,7 @@ class CatalogueTest {
                         "PulseTimeoutMilliseconds=400",
                         "HookTimeoutSeconds=60",
                         "GracefulTakeoverWindowMilliseconds=5000",
+                        "MoveScheduledEvents=true",
                         "FailureAgreement=leader",
                         "FailureAgreementTimeoutSeconds=10",
                         "FailureAgreementCodes=[]",

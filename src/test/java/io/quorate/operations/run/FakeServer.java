@@ -300,7 +300,8 @@ public final class FakeServer {
                 instance.clusterDomain(),
                 instance.usesPseudoGtid(),
                 instance.replicationCredentialsAvailable(),
-                instance.hindrances());
+                instance.hindrances(),
+                instance.events());
     }
 
     synchronized boolean isUp() {

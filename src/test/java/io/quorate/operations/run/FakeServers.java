@@ -4,24 +4,25 @@ import io.quorate.model.Annotations;
 import io.quorate.model.BinlogCoordinates;
 import io.quorate.model.Blockage;
 import io.quorate.model.BusyClient;
-import io.quorate.model.ChannelSecurity;
 import io.quorate.model.Instance;
 import io.quorate.model.InstanceKey;
 import io.quorate.model.Member;
 import io.quorate.model.Observation;
 import io.quorate.model.ProbeFailure;
+import io.quorate.model.ScheduledEvents;
 import io.quorate.model.Secret;
+import io.quorate.model.SemiSyncSettings;
 import io.quorate.model.Topologies;
 import io.quorate.model.Topology;
 import io.quorate.model.gtid.GtidSet;
 import io.quorate.mysql.BinaryLogs;
+import io.quorate.mysql.ChannelOption;
 import io.quorate.mysql.ChannelSettings;
 import io.quorate.mysql.Clients;
 import io.quorate.mysql.Cloning;
 import io.quorate.mysql.ReplicationCredentials;
 import io.quorate.mysql.ReplicationStatus;
 import io.quorate.mysql.ReplicationThreads;
-import io.quorate.mysql.RetryRule;
 import io.quorate.mysql.ServerException;
 import io.quorate.mysql.ServerGateway;
 import io.quorate.mysql.ServerGateways;
@@ -232,6 +233,21 @@ public final class FakeServers implements ServerGateways {
         }
 
         @Override
+        public void configureSemiSync(SemiSyncSettings settings) throws ServerException {
+            server.enter("configureSemiSync " + settings);
+        }
+
+        @Override
+        public void enableEvents(List<ScheduledEvents.Name> events) throws ServerException {
+            server.enter("enableEvents " + events);
+        }
+
+        @Override
+        public void disableEvents(List<ScheduledEvents.Name> events) throws ServerException {
+            server.enter("disableEvents " + events);
+        }
+
+        @Override
         public BinaryLogs binaryLogs() {
             return new FakeBinaryLog(server);
         }
@@ -295,19 +311,14 @@ public final class FakeServers implements ServerGateways {
                 }
 
                 @Override
-                public Optional<ReplicationCredentials> readCredentials() throws ServerException {
+                public Optional<ReplicationCredentials> readCredentials(String channel) throws ServerException {
                     server.enter("readCredentials");
                     return Optional.of(ReplicationCredentials.of("repl", Secret.of("secret")));
                 }
 
                 @Override
-                public Optional<RetryRule> readRetries() {
-                    return Optional.empty();
-                }
-
-                @Override
-                public void setRetries(String channel, RetryRule rule) throws ServerException {
-                    server.enter("setRetries " + rule.pause().toSeconds());
+                public Map<ChannelOption, String> readOptions(String channel) {
+                    return Map.of();
                 }
 
                 @Override
@@ -316,8 +327,8 @@ public final class FakeServers implements ServerGateways {
                 }
 
                 @Override
-                public void setSecurity(String channel, ChannelSecurity security) throws ServerException {
-                    server.enter("setSecurity");
+                public void adoptOptions(String channel, Map<ChannelOption, String> options) throws ServerException {
+                    server.enter("adoptOptions");
                 }
             };
         }

@@ -138,7 +138,7 @@ public record MakeCoPrimary(InstanceKey replica) implements Operation {
         steps.add(new Step.StopReplication(primary, channel, Step.Threads.BOTH));
         if (asReplica.value().isEmpty()) {
             steps.add(new Step.BorrowAccount(
-                    primary, channel, replica, pair.replica().channel().security()));
+                    primary, channel, replica, pair.replica().channel().name()));
         }
         steps.add(
                 isByGtid(pair)

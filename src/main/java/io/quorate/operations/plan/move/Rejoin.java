@@ -6,6 +6,8 @@ import io.quorate.model.InstanceKey;
 import io.quorate.model.Member;
 import io.quorate.model.ReplicationChannel;
 import io.quorate.model.ReplicationChannel.Positioning;
+import io.quorate.model.ScheduledEvents;
+import io.quorate.model.SemiSync;
 import io.quorate.model.Topology;
 import io.quorate.model.gtid.GtidSet;
 import io.quorate.model.gtid.OwnTransactions;
@@ -19,6 +21,7 @@ import io.quorate.operations.plan.Planned.Refusal;
 import io.quorate.operations.plan.Prediction;
 import io.quorate.operations.plan.RefusalCode;
 import io.quorate.operations.plan.Replica;
+import io.quorate.operations.plan.SemiSyncRule;
 import io.quorate.operations.plan.ServerAction;
 import io.quorate.operations.plan.Situation;
 import io.quorate.operations.plan.Stage;
@@ -27,8 +30,10 @@ import io.quorate.operations.plan.Strand;
 import io.quorate.operations.plan.Strand.IfItFails;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 
 /**
  * Lets a former primary that has come back replicate from its successor. It is closed for writes first, then asked once
@@ -200,10 +205,14 @@ public record Rejoin(InstanceKey server, InstanceKey below, boolean isCloned) im
         List<Step> steps = new ArrayList<>();
         steps.add(new Step.SetReadOnly(server, true, situation.policy().closesWithSuper(), CLOSE_LIMIT, true));
         steps.add(new Step.StopReplication(server, channel, Step.Threads.BOTH));
+        List<ScheduledEvents.Name> events = eventsToDisable(pair, lender, situation);
+        if (!events.isEmpty()) {
+            steps.add(new Step.Perform(server, new ServerAction.SwitchEvents(events, false)));
+        }
         steps.add(new Step.ReadPositions(server));
         steps.add(new Step.AwaitSource(server, below, situation.policy().patience()));
         lender.ifPresent(l -> steps.add(
-                new Step.BorrowAccount(server, channel, l.key(), l.channel().security())));
+                new Step.BorrowAccount(server, channel, l.key(), l.channel().name())));
         if (lender.isEmpty() && pair.returned().replicationCredentialsAvailable()) {
             steps.add(new Step.Perform(server, new ServerAction.RenewAccount(channel)));
         }
@@ -215,6 +224,9 @@ public record Rejoin(InstanceKey server, InstanceKey below, boolean isCloned) im
             // took
             // a copy has restarted, and only its configuration file knows whether it waits now.
             steps.add(new Step.SetSemiSync(server, Step.SetSemiSync.Side.SOURCE, false));
+        }
+        if (becomesAcknowledger(pair, situation)) {
+            steps.add(new Step.SetSemiSync(server, Step.SetSemiSync.Side.REPLICA, true));
         }
         steps.add(Step.ChangeSource.byGtid(server, channel, below, pair.positioning()));
         steps.add(new Step.StartReplication(server, channel, Step.Threads.BOTH));
@@ -236,6 +248,35 @@ public record Rejoin(InstanceKey server, InstanceKey below, boolean isCloned) im
         return stages;
     }
 
+    /** Events that run on another replica too do not belong to the primary role. */
+    private static List<ScheduledEvents.Name> eventsToDisable(
+            Pair pair, Optional<Replica> lender, Situation situation) {
+        if (!situation.policy().movesEvents().test(pair.successor().key())
+                || pair.returned().events().access() != ScheduledEvents.Access.FULL) {
+            return List.of();
+        }
+        Set<ScheduledEvents.Name> shared =
+                lender.map(l -> Set.copyOf(l.instance().events().running())).orElse(Set.of());
+        return pair.returned().events().with(ScheduledEvents.Status.ENABLED).stream()
+                .filter(name -> !shared.contains(name))
+                .toList();
+    }
+
+    /** The returning server replaces the acknowledging replica that was promoted. */
+    private boolean becomesAcknowledger(Pair pair, Situation situation) {
+        SemiSync own = pair.returned().semiSync();
+        SemiSync source = pair.successor().semiSync();
+        boolean isExcluded = source.priority() > 0 && own.priority() == 0;
+        boolean isSurplus = situation.policy().semiSync() == SemiSyncRule.EXACT && !source.isShortOfReplicas();
+        // A clone restarts the server and replaces its plugin table.
+        return !isCloned
+                && source.sourceEnabled()
+                && own.isAvailable()
+                && !own.replicaEnabled()
+                && !isExcluded
+                && !isSurplus;
+    }
+
     /** A replica of the successor that runs: its account works. */
     Optional<Replica> lender(Situation situation) {
         return situation.replicasOf(below).stream()
@@ -246,7 +287,7 @@ public record Rejoin(InstanceKey server, InstanceKey below, boolean isCloned) im
                 .map(instance -> Replica.of(instance).value())
                 .flatMap(Optional::stream)
                 .filter(replica -> replica.channel().isReplicating())
-                .findFirst();
+                .min(Comparator.comparing(replica -> !replica.instance().replicationCredentialsAvailable()));
     }
 
     private List<String> risks(Pair pair, Optional<Replica> lender, Situation situation) {
@@ -260,6 +301,11 @@ public record Rejoin(InstanceKey server, InstanceKey below, boolean isCloned) im
         if (lender.isEmpty() && !pair.returned().replicationCredentialsAvailable()) {
             risks.add("no replica of " + below + " runs whose account could be used; " + server
                     + " needs one of its own");
+        }
+        List<ScheduledEvents.Name> running = pair.returned().events().running();
+        if (!running.isEmpty() && eventsToDisable(pair, lender, situation).isEmpty()) {
+            risks.add("scheduled events " + running + " stay enabled on " + server
+                    + " and may write errant transactions");
         }
         int replicas = situation.replicasOf(server).size();
         if (replicas > 0) {

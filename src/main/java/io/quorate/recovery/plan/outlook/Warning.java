@@ -25,6 +25,8 @@ public record Warning(Kind kind, String sentence) {
         ALTERNATIVE_SUCCESSOR,
         /** A replica accepts writes. */
         WRITABLE_REPLICA,
+        /** Scheduled events of the primary would not run on the successor. */
+        SCHEDULED_EVENTS,
         /** The successor is in another data center. */
         OTHER_DATA_CENTER,
         /** The successor has much to apply before it can take writes. */

@@ -1,12 +1,15 @@
 package io.quorate.recovery.plan.outlook;
 
+import io.quorate.model.Instance;
 import io.quorate.model.InstanceKey;
 import io.quorate.model.Member;
 import io.quorate.model.Topology;
+import io.quorate.operations.plan.EventHandover;
 import io.quorate.recovery.plan.CandidateVerdict;
 import io.quorate.recovery.plan.Drawback;
 import io.quorate.recovery.plan.InFlightRisk;
 import io.quorate.recovery.plan.IncompleteData;
+import io.quorate.recovery.plan.RecoveryPolicy;
 import io.quorate.recovery.plan.gate.Check;
 import io.quorate.recovery.plan.outlook.Warning.Kind;
 import java.time.Duration;
@@ -31,6 +34,7 @@ final class Warnings {
 
     static List<Warning> of(Topology topology, Optional<Outlook> head, List<Outlook> sources, Outlooks.Rules rules) {
         Warnings warnings = new Warnings(topology);
+        head.ifPresent(outlook -> warnings.addOfEvents(outlook, rules.policy().promotion()));
         head.filter(outlook -> outlook.succession().successor().isPresent())
                 .ifPresent(outlook -> warnings.addOfWitnesses(
                         outlook, rules.analysis().confirmation().witnesses()));
@@ -99,6 +103,17 @@ final class Warnings {
                         Kind.ERRANT_DONOR,
                         "if " + successor + " has to catch up from " + donor
                                 + ", it also gets the errant transactions of that replica"));
+    }
+
+    private void addOfEvents(Outlook outlook, RecoveryPolicy.Promotion promotion) {
+        Optional<Instance> successor =
+                outlook.succession().successor().flatMap(topology::member).flatMap(Member::instance);
+        topology.member(outlook.server())
+                .flatMap(Member::instance)
+                .flatMap(old -> successor.map(
+                        next -> new EventHandover(old, next, promotion.movesEvents() && promotion.isApplied())))
+                .flatMap(EventHandover::warning)
+                .ifPresent(sentence -> add(Kind.SCHEDULED_EVENTS, sentence));
     }
 
     private void addOfWitnesses(Outlook outlook, int wanted) {

@@ -20,7 +20,19 @@ public record Look(
         List<BusyClient> busy,
         Optional<Boolean> mayReplicate,
         Optional<String> running,
+        Channel channel,
         Instant now) {
+
+    /**
+     * The target's channel, which the old primary is to copy.
+     *
+     * @param problem why its credentials or options cannot be copied
+     * @param files paths that it uses
+     * @param hostOptions options that apply only to the target's host
+     */
+    public record Channel(Optional<String> problem, List<String> files, List<String> hostOptions) {
+        public static final Channel PORTABLE = new Channel(Optional.empty(), List.of(), List.of());
+    }
 
     public Look {
         busy = List.copyOf(busy);

@@ -8,7 +8,9 @@ import io.quorate.model.Observation;
 import io.quorate.model.RecoveryRecord;
 import io.quorate.model.ReplicationChannel;
 import io.quorate.model.ReplicationChannel.Positioning;
+import io.quorate.model.ScheduledEvents;
 import io.quorate.model.Topology;
+import io.quorate.operations.plan.EventHandover;
 import io.quorate.operations.plan.Plan;
 import io.quorate.operations.plan.ServerAction;
 import io.quorate.operations.plan.Situation;
@@ -150,11 +152,20 @@ public final class Remainder {
             plan = plan.then(attaching(Optional.empty()));
         }
         return plan.then(moving(
-                target,
-                fresh.replicasOf(primary).stream()
-                        .map(Member::key)
-                        .filter(key -> !key.equals(target))
-                        .toList()));
+                        target,
+                        fresh.replicasOf(primary).stream()
+                                .map(Member::key)
+                                .filter(key -> !key.equals(target))
+                                .toList()))
+                .then(enablingEvents(target));
+    }
+
+    /** The events that the interrupted takeover had disabled on the primary. */
+    private Plan enablingEvents(InstanceKey on) {
+        return live(primary)
+                .filter(old -> policy.recovery().promotion().movesEvents())
+                .map(old -> EventHandover.switching(on, old.events().with(ScheduledEvents.Status.HANDED_OVER), true))
+                .orElse(Plan.NOTHING);
     }
 
     /** It may have taken writes all the time, so that it need not have all that the primary has. */
@@ -176,16 +187,19 @@ public final class Remainder {
         if (positioning.isEmpty() || link.filter(l -> !l.usesGtid()).isPresent()) {
             return Plan.NOTHING;
         }
-        String channel = link.or(() -> live(primary).flatMap(Instance::channel))
+        String channel = link.or(() ->
+                        live(primary).flatMap(old -> old.channels().stream().findFirst()))
                 .map(ReplicationChannel::name)
                 .orElse("");
         List<Step> steps = new ArrayList<>();
         steps.add(new Step.StopReplication(primary, channel, Step.Threads.BOTH));
-        link.ifPresent(l -> steps.add(new Step.BorrowAccount(primary, channel, target, l.security())));
+        link.ifPresent(l -> steps.add(new Step.BorrowAccount(primary, channel, target, l.name())));
         if (positioning.get() == Positioning.MARIADB_GTID) {
             steps.add(new Step.Perform(primary, new ServerAction.ContinueFromOwnLog()));
         }
         steps.add(Step.ChangeSource.byGtid(primary, channel, target, positioning.get()));
+        steps.addAll(TakeoverSteps.demotingSemiSync(
+                live(primary).orElseThrow(), live(target).orElseThrow()));
         steps.add(new Step.StartReplication(primary, channel, Step.Threads.BOTH));
         steps.add(
                 new Step.AwaitReplicating(primary, channel, policy.operations().patience()));
@@ -211,7 +225,7 @@ public final class Remainder {
                 .map(Member::key)
                 .filter(gathered::contains)
                 .toList();
-        return plan.then(moving(primary, below));
+        return plan.then(moving(primary, below)).then(enablingEvents(primary));
     }
 
     private Plan moving(InstanceKey to, List<InstanceKey> replicas) {

@@ -3,6 +3,7 @@ package io.quorate.recovery.plan.takeover;
 import io.quorate.model.BinlogCoordinates;
 import io.quorate.model.InstanceKey;
 import io.quorate.model.gtid.GtidSet;
+import io.quorate.operations.plan.EventHandover;
 import io.quorate.operations.plan.Plan;
 import io.quorate.operations.plan.Prediction;
 import java.time.Duration;
@@ -69,6 +70,10 @@ public record TakeoverPlan(
         return steps.window();
     }
 
+    public EventHandover events() {
+        return steps.events();
+    }
+
     /** The beginning of the window. */
     public Plan closing(Duration limit) {
         return steps.closing(limit);
@@ -117,12 +122,14 @@ public record TakeoverPlan(
     /** All steps in their order, what is known only later in words; for a dry run. */
     public Plan whole() {
         List<Plan> parts = new ArrayList<>(gathering);
+        parts.add(events().disabling());
         parts.add(closing(steps.window()));
         parts.add(steps.waiting());
         parts.add(opening());
         parts.add(freeing());
         parts.add(steps.attachingInWords(request.startsOldPrimary()));
         parts.add(following);
+        parts.add(events().enabling());
         return parts.stream().reduce(Plan.NOTHING, Plan::then);
     }
 

@@ -138,20 +138,25 @@ public final class TakeoverPlanner {
         Siblings siblings = new Siblings(pair, new Situation(look.topology(), policy.operations(), look.now()));
         List<Refusal> obstacles = new ArrayList<>(checks.obstacles());
         obstacles.addAll(siblings.obstacles());
+        RoleCheck role =
+                new RoleCheck(pair, request, look, policy, siblings.left().keySet());
+        obstacles.addAll(role.obstacles());
         if (!obstacles.isEmpty()) {
             return new TakeoverResult.Obstacles(obstacles);
         }
         List<String> notes = new ArrayList<>(pair.reasons());
-        notes.addAll(checks.notes());
+        List<String> risks = new ArrayList<>(checks.notes());
+        risks.addAll(role.notes());
+        notes.addAll(risks);
         return new TakeoverPlan(
                 pair,
                 request,
-                new TakeoverSteps(pair, policy),
+                new TakeoverSteps(pair, policy, role),
                 siblings.gathering(),
                 siblings.gathered(),
                 siblings.following(),
                 siblings.left(),
                 notes,
-                siblings.prediction().risking(checks.notes()));
+                siblings.prediction().risking(risks));
     }
 }

@@ -5,7 +5,9 @@ import io.quorate.model.Instance;
 import io.quorate.model.InstanceKey;
 import io.quorate.model.ReplicationChannel;
 import io.quorate.model.ReplicationChannel.Positioning;
+import io.quorate.model.SemiSyncSettings;
 import io.quorate.model.gtid.GtidSet;
+import io.quorate.operations.plan.EventHandover;
 import io.quorate.operations.plan.Plan;
 import io.quorate.operations.plan.Position;
 import io.quorate.operations.plan.ServerAction;
@@ -31,12 +33,18 @@ public final class TakeoverSteps {
     private final Instance target;
     private final ReplicationChannel link;
     private final TakeoverPolicy policy;
+    private final RoleCheck role;
 
-    TakeoverSteps(Pair pair, TakeoverPolicy policy) {
+    TakeoverSteps(Pair pair, TakeoverPolicy policy, RoleCheck role) {
+        this.role = role;
         this.primary = pair.oldPrimary();
         this.target = pair.newPrimary();
         this.link = pair.link();
         this.policy = policy;
+    }
+
+    EventHandover events() {
+        return role.events();
     }
 
     Duration window() {
@@ -85,12 +93,17 @@ public final class TakeoverSteps {
 
     Plan opening() {
         List<Step> steps = new ArrayList<>();
+        role.semiSyncSettings().map(this::configuring).ifPresent(steps::add);
         if (needsSource()) {
             steps.add(new Step.SetSemiSync(target.key(), Side.SOURCE, true));
         }
         steps.add(new Step.SetReadOnly(target.key(), false, false, OPEN_LIMIT));
         return Plan.of(
                 Stage.of("Let " + target.key() + " take writes", new Strand(target.key(), IfItFails.ABORT, steps)));
+    }
+
+    private Step configuring(SemiSyncSettings settings) {
+        return new Step.Perform(target.key(), new ServerAction.ConfigureSemiSync(settings));
     }
 
     /** The target waits for acknowledgements if it is meant to, or if the primary does. */
@@ -117,6 +130,9 @@ public final class TakeoverSteps {
             steps.add(new Step.SetSemiSync(target.key(), Side.SOURCE, false));
         }
         steps.add(new Step.StartReplication(target.key(), link.name(), Step.Threads.BOTH));
+        if (role.semiSyncSettings().isPresent()) {
+            steps.add(configuring(SemiSyncSettings.of(target.semiSync())));
+        }
         return Plan.of(Stage.of(
                 "Let " + target.key() + " replicate as before", new Strand(target.key(), IfItFails.NOTE, steps)));
     }
@@ -137,7 +153,7 @@ public final class TakeoverSteps {
                         key,
                         IfItFails.NOTE,
                         new Step.StopReplication(key, link.name(), Step.Threads.BOTH),
-                        new Step.BorrowAccount(key, link.name(), target.key(), link.security()))));
+                        new Step.BorrowAccount(key, link.name(), target.key(), link.name()))));
     }
 
     /** Best effort; from here on the target knows no account for replication any more. */
@@ -168,12 +184,7 @@ public final class TakeoverSteps {
                 link.usesGtid()
                         ? Step.ChangeSource.byGtid(key, channel, target.key(), link.gtidMode())
                         : Step.ChangeSource.at(key, channel, target.key(), from.orElseThrow()));
-        if (primary.semiSync().sourceEnabled()) {
-            steps.add(new Step.SetSemiSync(key, Side.SOURCE, false));
-        }
-        if (becomesAcknowledger()) {
-            steps.add(new Step.SetSemiSync(key, Side.REPLICA, true));
-        }
+        steps.addAll(demotingSemiSync(primary, target));
         if (isStarted) {
             steps.add(new Step.StartReplication(key, channel, Step.Threads.BOTH));
             steps.add(
@@ -182,8 +193,19 @@ public final class TakeoverSteps {
         return Plan.of(Stage.of("Place " + key + " below " + target.key(), new Strand(key, IfItFails.NOTE, steps)));
     }
 
-    /** It takes over the other one's part here as well. */
-    private boolean becomesAcknowledger() {
+    /** The old primary stops waiting for acknowledgements and takes over the target's part in giving them. */
+    static List<Step> demotingSemiSync(Instance primary, Instance target) {
+        List<Step> steps = new ArrayList<>();
+        if (primary.semiSync().sourceEnabled()) {
+            steps.add(new Step.SetSemiSync(primary.key(), Side.SOURCE, false));
+        }
+        if (becomesAcknowledger(primary, target)) {
+            steps.add(new Step.SetSemiSync(primary.key(), Side.REPLICA, true));
+        }
+        return steps;
+    }
+
+    static boolean becomesAcknowledger(Instance primary, Instance target) {
         boolean isWanted =
                 primary.semiSync().priority() > 0 || target.semiSync().replicaEnabled();
         return isWanted

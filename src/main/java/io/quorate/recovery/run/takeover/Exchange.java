@@ -31,7 +31,8 @@ import java.util.concurrent.TimeUnit;
  * gather      {@link Gathering}: the others go below the target; undone if the takeover does not come about
  * rehearse    {@link Rehearsal}: the target keeps up
  * exchange    {@link Window}: nobody may write; ends with the target open, or with the primary open again
- * settle      the target forgets its source, the old primary goes below it. What fails here is told and changes nothing
+ * settle      the target forgets its source, the old primary goes below it. A failure here fails the takeover,
+ *             but the target stays the primary
  * </pre>
  *
  * <p>One after another on whatever thread finished the step before; nothing here blocks one.
@@ -109,7 +110,23 @@ final class Exchange implements Work {
                 .run()
                 .thenCompose(objection -> objection
                         .map(why -> giveUp("writes were not stopped: " + why))
-                        .orElseGet(this::exchange));
+                        .orElseGet(this::disableEvents));
+    }
+
+    /** Before the window, because {@code super_read_only} forbids {@code ALTER EVENT}. */
+    private CompletionStage<Done> disableEvents() {
+        return run(plan.events().disabling()).thenCompose(report -> {
+            if (report.fenced().isPresent()) {
+                return fenced(report.fenced().get());
+            }
+            return report.failures().isEmpty()
+                    ? exchange()
+                    : restoreEvents("writes were not stopped: scheduled events could not be disabled");
+        });
+    }
+
+    private CompletionStage<Done> restoreEvents(String reason) {
+        return run(plan.events().restoring()).thenCompose(report -> giveUp(reason));
     }
 
     private CompletionStage<Done> giveUp(String reason) {
@@ -125,7 +142,7 @@ final class Exchange implements Work {
             if (outcome instanceof Window.RolledBack rolledBack) {
                 return place.tenure().objection().isPresent()
                         ? fenced(rolledBack.reason())
-                        : giveUp("the takeover was rolled back: " + rolledBack.reason());
+                        : restoreEvents("the takeover was rolled back: " + rolledBack.reason());
             }
             return ended(failed(((Window.Stuck) outcome).reason()));
         });
@@ -142,6 +159,7 @@ final class Exchange implements Work {
                 .thenCompose(rest -> run(rest))
                 .thenCompose(report -> run(plan.freeing()))
                 .thenCompose(report -> attachAndFollow(opened))
+                .thenCompose(report -> run(plan.events().enabling()))
                 .thenCombine(coordinates, (report, at) -> succeeded(at));
     }
 

@@ -33,9 +33,17 @@ final class Ledger {
                 false, Optional.empty(), "", "", BinlogCoordinates.NONE, List.copyOf(participants), List.of(), errors);
     }
 
+    /** The successor is the primary. The takeover is successful only if it left nothing broken. */
     synchronized RecoveryRecord.Result succeeded(
             InstanceKey successor, String alias, String method, BinlogCoordinates coordinates) {
         return new RecoveryRecord.Result(
-                true, Optional.of(successor), alias, method, coordinates, List.copyOf(participants), List.of(), errors);
+                errors.isEmpty(),
+                Optional.of(successor),
+                alias,
+                method,
+                coordinates,
+                List.copyOf(participants),
+                List.of(),
+                errors);
     }
 }

@@ -5,6 +5,8 @@ import io.quorate.model.InstanceKey;
 import io.quorate.model.Member;
 import io.quorate.model.RecoveryRecord;
 import io.quorate.model.Topology;
+import io.quorate.mysql.ChannelOption;
+import io.quorate.mysql.ChannelSettings;
 import io.quorate.mysql.ServerException;
 import io.quorate.operations.run.FreshLook;
 import io.quorate.operations.run.Lines;
@@ -16,9 +18,11 @@ import io.quorate.recovery.plan.takeover.TakeoverResult;
 import io.quorate.recovery.run.Surroundings;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.function.Predicate;
 
 /** Looks at a cluster before a takeover, and has it planned. Changes nothing. */
 final class Scout {
@@ -66,11 +70,19 @@ final class Scout {
                 CompletableFuture.supplyAsync(() -> busy(pair.primary().key()), with.operationIo());
         CompletionStage<Optional<Boolean>> account = CompletableFuture.supplyAsync(
                 () -> mayReplicate(pair.target().key(), pair.link().user()), with.operationIo());
-        return busy.thenCombine(account, (clients, may) -> {
-            Look look =
-                    new Look(fresh, clients, may, running(fresh), with.clock().instant());
-            return new Findings(planner.plan(pair, request, look), fresh);
-        });
+        return busy.thenCombineAsync(
+                account,
+                (clients, may) -> {
+                    Look look = new Look(
+                            fresh,
+                            clients,
+                            may,
+                            running(fresh),
+                            channel(pair),
+                            with.clock().instant());
+                    return new Findings(planner.plan(pair, request, look), fresh);
+                },
+                with.operationIo());
     }
 
     /** Who keeps the primary from being closed; nobody where it does not tell. */
@@ -80,6 +92,34 @@ final class Scout {
         } catch (ServerException notTold) {
             return List.of();
         }
+    }
+
+    /** Reads now what is copied after the point of no return. */
+    private Look.Channel channel(Pair pair) {
+        ChannelSettings settings = lines.to(pair.target().key()).channelSettings();
+        String name = pair.link().name();
+        try {
+            Optional<String> problem = Optional.empty();
+            if (pair.target().instance().orElseThrow().replicationCredentialsAvailable()) {
+                problem = settings.readCredentials(name)
+                        .map(account -> account.whyUnusableOn(pair.oldPrimary().version()))
+                        .orElse(Optional.of("no replication account was found"));
+            }
+            Map<ChannelOption, String> options = settings.readOptions(name);
+            return new Look.Channel(
+                    problem,
+                    describe(options, ChannelOption::isPath),
+                    describe(options, ChannelOption::isHostSpecific));
+        } catch (ServerException e) {
+            return new Look.Channel(Optional.of(e.failure().message()), List.of(), List.of());
+        }
+    }
+
+    private static List<String> describe(Map<ChannelOption, String> options, Predicate<ChannelOption> isWanted) {
+        return options.entrySet().stream()
+                .filter(option -> isWanted.test(option.getKey()))
+                .map(option -> option.getKey() + "=" + option.getValue())
+                .toList();
     }
 
     private Optional<Boolean> mayReplicate(InstanceKey target, String user) {

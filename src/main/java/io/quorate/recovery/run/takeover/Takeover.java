@@ -245,7 +245,7 @@ final class Takeover {
 
     /** None when the hooks before a failover were not even asked. */
     private List<HookPoint> points(RecoveryRecord.Result result) {
-        boolean isTold = result.isSuccessful() || isFailover;
+        boolean isTold = result.successor().isPresent() || isFailover;
         return isTold ? OwedHooks.points(RecoveryKind.TAKEOVER, result) : List.of();
     }
 

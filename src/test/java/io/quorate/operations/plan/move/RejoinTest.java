@@ -6,8 +6,12 @@ import static io.quorate.operations.plan.move.Situations.ready;
 import static io.quorate.operations.plan.move.Situations.refusal;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.quorate.model.ScheduledEvents;
 import io.quorate.model.Topologies;
 import io.quorate.operations.plan.Planned;
+import io.quorate.operations.plan.ServerAction;
+import io.quorate.operations.plan.Step;
+import java.util.List;
 import org.junit.jupiter.api.Test;
 
 class RejoinTest {
@@ -144,5 +148,28 @@ class RejoinTest {
     void withoutGtidsNobodyCanTell() {
         assertThat(refusal(rejoin, RETURNED.replace("db1 gtid=1-900", "db1 gtid-mode=OFF")))
                 .startsWith("no-gtid: ");
+    }
+
+    @Test
+    void eventsAreDisabledAndSemiSyncChangesSides() {
+        String drawing = """
+   db2 primary gtid=1-905 semi-sync-source
+   + db3 gtid=1-905
+   db1 gtid=1-900 read-only semi-sync-source runs-event=job
+   """;
+        assertThat(ready(rejoin, drawing)
+                        .plan()
+                        .stages()
+                        .get(0)
+                        .strands()
+                        .get(0)
+                        .steps())
+                .containsSubsequence(
+                        new Step.Perform(
+                                key("db1"),
+                                new ServerAction.SwitchEvents(List.of(new ScheduledEvents.Name("app", "job")), false)),
+                        new Step.ReadPositions(key("db1")),
+                        new Step.SetSemiSync(key("db1"), Step.SetSemiSync.Side.SOURCE, false),
+                        new Step.SetSemiSync(key("db1"), Step.SetSemiSync.Side.REPLICA, true));
     }
 }

@@ -136,6 +136,21 @@ class OutlookTest {
     }
 
     @Test
+    void warnsOfScheduledEventsThatWouldNotMove() {
+        assertThat(warnsOfEvents("runs-event=job", "has-event=job")).isFalse();
+        assertThat(warnsOfEvents("has-event=job", "")).isFalse();
+        assertThat(warnsOfEvents("runs-event=job", "")).isTrue();
+        assertThat(warnsOfEvents("runs-event=job", "has-event=job event-access=READ"))
+                .isTrue();
+        assertThat(warnsOfEvents("event-access=HIDDEN", "")).isTrue();
+    }
+
+    private static boolean warnsOfEvents(String primary, String replica) {
+        return readiness("db1 primary writable " + primary + "\n+ db2 " + replica).warnings().stream()
+                .anyMatch(warning -> warning.kind() == Warning.Kind.SCHEDULED_EVENTS);
+    }
+
+    @Test
     void warnsOfSemiSyncThatGivesUpWaiting() {
         assertThat(readiness("db1 primary writable semi-sync-active clients=2\n+ db2 semi-sync-replica\n+ db3")
                         .warnings())

@@ -89,6 +89,7 @@ class TakeoverScenarioTest {
                 settings.contains("recovery-running")
                         ? Optional.of("recovery 7 of db9:3306 is running")
                         : Optional.empty(),
+                Look.Channel.PORTABLE,
                 Topologies.NOW);
     }
 

@@ -12,6 +12,7 @@ import io.quorate.model.ClusterFilter;
 import io.quorate.model.ProbeFailure;
 import io.quorate.model.RecoveryKind;
 import io.quorate.model.RecoveryRecord;
+import io.quorate.model.SemiSyncSettings;
 import io.quorate.model.Topologies;
 import io.quorate.model.Topology;
 import io.quorate.mysql.ServerException;
@@ -233,7 +234,8 @@ class TakeoverTest {
     void whatFailsAfterTheTargetIsOpenIsToldAndNothingIsUndone() {
         handover.servers.server("db1").failOn("changeSource", ProbeFailure.Kind.SERVER_ERROR);
         RecoveryRecord.Result result = result(handover.to("db2"));
-        assertThat(result.isSuccessful()).isTrue();
+        assertThat(result.isSuccessful()).isFalse();
+        assertThat(result.successor()).contains(key("db2"));
         assertThat(result.errors()).singleElement().asString().startsWith("db1:3306: replicate from db2:3306, by GTID");
         assertThat(handover.servers.writableAndUp()).isEqualTo(1);
     }
@@ -293,6 +295,58 @@ class TakeoverTest {
             }
         }
         assertThat(handover.log.state().recoveries().recoveries()).noneMatch(RecoveryRecord::isRunning);
+    }
+
+    private static Handover pair(String primary, String target) {
+        return new Handover(KIT, BLOCKING, "db1 primary gtid=1-9 " + primary + "\n+ db2 gtid=1-9 " + target + "\n");
+    }
+
+    @Test
+    void aRollbackEnablesTheEventsAgain() {
+        Handover pair = pair("runs-event=job", "has-event=job");
+        pair.servers.server("db2").failOn("setReadOnly", ProbeFailure.Kind.SERVER_ERROR);
+        assertThat(result(pair.to("db2")).successor()).isEmpty();
+        assertThat(pair.servers.server("db1").calls())
+                .containsSubsequence("disableEvents [app.job]", "enableEvents [app.job]");
+        assertThat(pair.servers.server("db2").calls()).doesNotContain("enableEvents [app.job]");
+    }
+
+    @ParameterizedTest
+    @CsvSource({"db1, setReadOnly, db1", "db2, reset, db2"})
+    void theNextLeaderEnablesHandedOverEventsOnThePrimary(String server, String call, String primary) {
+        Handover pair = pair("handed-over-event=job has-event=retired", "has-event=job");
+        pair.servers.server(server).before(call, pair.log::die);
+        pair.to("db2");
+        inherit(pair, pair.topology);
+        assertThat(pair.servers.server(primary).calls()).contains("enableEvents [app.job]");
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "runs-event=job, has-event=other",
+        "runs-event=job, has-event=job event-access=READ",
+        "semi-sync-active clients=1, read-only",
+        "semi-sync-active clients=1, semi-sync-plugins semi-sync-timeout=3600s"
+    })
+    void whatCannotMoveIsRefusedBeforeTheFirstChange(String primary, String target) {
+        Handover pair = pair(primary, target);
+        assertThat(pair.to("db2"))
+                .isInstanceOfSatisfying(
+                        TakeoverReport.Refused.class,
+                        refused -> assertThat(refused.obstacles()).hasSize(1));
+        assertThat(pair.log.kinds()).isEmpty();
+    }
+
+    @Test
+    void aFailoverMovesEventsAndStricterSemiSyncSettings() {
+        Handover cluster = pair(
+                "runs-event=job semi-sync-active clients=2 semi-sync-timeout=3600s",
+                "has-event=job semi-sync-replica\n+ db3 gtid=1-9 semi-sync-replica");
+        cluster.force("force-master-takeover", Optional.of("db2"), false);
+        assertThat(cluster.servers.server("db2").calls())
+                .contains(
+                        "enableEvents [app.job]",
+                        "configureSemiSync " + new SemiSyncSettings(Duration.ofHours(1), 1, true, true));
     }
 
     /** Another node leads, and knows this of the primary's cluster. */

@@ -1,0 +1,231 @@
+package io.quorate.app;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import io.quorate.model.Instance;
+import io.quorate.model.Member;
+import io.quorate.model.PromotionRule;
+import io.quorate.sandbox.SandboxServer;
+import io.quorate.sandbox.SandboxTopology;
+import io.quorate.sandbox.ServerDistribution;
+import java.time.Duration;
+import java.util.Map;
+import org.junit.jupiter.api.Test;
+
+/** Channel options, credentials, semi-sync and scheduled events move with the primary role. */
+class PrimaryRoleIT {
+
+    private static final Duration SOON = Duration.ofSeconds(60);
+    private static final String PASSWORD = "'a\\\\b''{c}\\\\'";
+
+    @EachVersion
+    void aNamedChannelMovesWithItsOptionsAndAnAwkwardPassword(ServerDistribution version) {
+        boolean isMariaDb = version.isMariaDb();
+        Map<String, ?> settings =
+                isMariaDb ? Map.of("ReplicationCredentialsQuery", "SELECT 'odd', " + PASSWORD) : Map.of();
+        try (FailoverFixture fixture = idle(version, 1, settings)) {
+            SandboxServer old = fixture.primary();
+            SandboxServer next = fixture.server("replica1");
+            old.execute(
+                    "CREATE USER odd IDENTIFIED BY " + PASSWORD + (isMariaDb ? "" : " REQUIRE X509"),
+                    "GRANT REPLICATION SLAVE ON *.* TO odd");
+            SandboxTopology.awaitCaughtUp(next, old, SOON);
+            next.replication().stop();
+            next.replication().reset();
+            String options = "SOURCE_HOST = '127.0.0.1', SOURCE_PORT = " + old.port()
+                    + ", SOURCE_USER = 'odd', SOURCE_PASSWORD = " + PASSWORD
+                    + ", SOURCE_CONNECT_RETRY = 7, SOURCE_HEARTBEAT_PERIOD = 3";
+            if (isMariaDb) {
+                next.execute(
+                        "CHANGE MASTER 'shop' TO " + options.replace("SOURCE_", "MASTER_")
+                                + ", MASTER_USE_GTID = slave_pos, MASTER_SSL = 0",
+                        "START SLAVE 'shop'");
+            } else {
+                next.execute(
+                        "CHANGE REPLICATION SOURCE TO " + options + ", SOURCE_AUTO_POSITION = 1, SOURCE_SSL = 1,"
+                                + " SOURCE_SSL_CERT = 'client-cert.pem', SOURCE_SSL_KEY = 'client-key.pem', SOURCE_TLS_VERSION = 'TLSv1.2',"
+                                + " SOURCE_COMPRESSION_ALGORITHMS = 'zstd' FOR CHANNEL 'shop'",
+                        "START REPLICA");
+            }
+            fixture.awaitView(
+                    "the named channel runs",
+                    view -> view.member(next.key())
+                            .flatMap(Member::instance)
+                            .flatMap(Instance::channel)
+                            .filter(channel -> channel.name().equals("shop") && channel.isReplicating())
+                            .isPresent());
+
+            takeOverCleanly(fixture);
+
+            next.execute("CREATE TABLE app.later (id INT)");
+            SandboxTopology.awaitCaughtUp(old, next, SOON);
+            if (isMariaDb) {
+                assertThat(old.queryColumn("SHOW SLAVE 'shop' STATUS", "Connect_Retry"))
+                        .contains("7");
+            } else {
+                assertThat(old.queryOne(
+                                "SELECT CONCAT_WS(' ', channel_name, connection_retry_interval, heartbeat_interval, tls_version, compression_algorithm)"
+                                        + " FROM performance_schema.replication_connection_configuration"))
+                        .contains("shop 7 3.000 TLSv1.2 zstd");
+            }
+        }
+    }
+
+    @Test
+    void anAccountThatTheTargetHasNotCachedConnectsAndSemiSyncMoves() {
+        try (FailoverFixture fixture = FailoverFixture.start(
+                ServerDistribution.MYSQL_8_4,
+                builder -> builder.replicas(2).with("plugin-load-add=semisync_source.so;semisync_replica.so"))) {
+            SandboxServer old = fixture.primary();
+            SandboxServer next = fixture.server("replica1");
+            for (SandboxServer replica : fixture.servers().replicas()) {
+                replica.execute(
+                        "SET GLOBAL rpl_semi_sync_replica_enabled = 1",
+                        "STOP REPLICA",
+                        "CHANGE REPLICATION SOURCE TO GET_SOURCE_PUBLIC_KEY = 0",
+                        "START REPLICA");
+                SandboxTopology.awaitReplicating(replica, SOON);
+            }
+            next.execute("FLUSH LOCAL PRIVILEGES");
+            old.execute(
+                    "SET GLOBAL rpl_semi_sync_source_timeout = 3600000", "SET GLOBAL rpl_semi_sync_source_enabled = 1");
+            fixture.awaitRows(20);
+
+            takeOverCleanly(fixture);
+
+            fixture.awaitHealthy(next, 2);
+            assertThat(next.queryOne(
+                            "SELECT CONCAT_WS(' ', @@rpl_semi_sync_source_enabled, @@rpl_semi_sync_source_timeout)"))
+                    .contains("1 3600000");
+            assertThat(old.queryOne(
+                            "SELECT CONCAT_WS(' ', @@rpl_semi_sync_source_enabled, @@rpl_semi_sync_replica_enabled)"))
+                    .contains("0 1");
+        }
+    }
+
+    @Test
+    void unusableCredentialsAreRefusedFirstAndABrokenServerIsAnError() {
+        try (FailoverFixture fixture = idle(
+                ServerDistribution.MYSQL_8_0,
+                1,
+                Map.of("ReplicationCredentialsQuery", "SELECT 'repl', secret FROM meta.account"))) {
+            SandboxServer old = fixture.primary();
+            SandboxServer next = fixture.server("replica1");
+            assertThat(takeOver(fixture).path("Code").asText())
+                    .as("the query fails")
+                    .isEqualTo("ERROR");
+            old.execute(
+                    "CREATE DATABASE IF NOT EXISTS meta",
+                    "CREATE TABLE meta.account (secret TEXT)",
+                    "GRANT SELECT ON meta.account TO quorate",
+                    "INSERT INTO meta.account VALUES (REPEAT('hunter2', 9))");
+            SandboxTopology.awaitCaughtUp(next, old, SOON);
+            assertThat(takeOver(fixture).toString())
+                    .as("the password is too long")
+                    .contains("ERROR")
+                    .doesNotContain("hunter2");
+            fixture.assertNothingWasDone();
+
+            old.execute("UPDATE meta.account SET secret = 'wrong'");
+            SandboxTopology.awaitCaughtUp(next, old, SOON);
+            JsonNode answer = takeOver(fixture);
+
+            assertThat(answer.path("Code").asText()).isEqualTo("ERROR");
+            assertThat(answer.path("Details").path("SuccessorKey").path("Port").asInt())
+                    .as(answer.path("Message").asText())
+                    .isEqualTo(next.port());
+            assertThat(fixture.writable()).containsExactly(next);
+        }
+    }
+
+    @EachVersion
+    void enabledEventsFollowTakeoverFailoverAndRejoin(ServerDistribution version) {
+        try (FailoverFixture fixture =
+                idle(version, 2, Map.of("ReplicationCredentialsQuery", "SELECT 'repl', 'repl'"))) {
+            SandboxServer first = fixture.primary();
+            SandboxServer second = fixture.server("replica1");
+            // MariaDB does not let the documented account start the scheduler.
+            fixture.servers()
+                    .replicas()
+                    .forEach(replica ->
+                            replica.execute("SET GLOBAL event_scheduler = " + (version.isMariaDb() ? "ON" : "OFF")));
+            first.execute(
+                    "SET GLOBAL event_scheduler = ON",
+                    "CREATE TABLE app.ticks (server BIGINT)",
+                    "CREATE USER jobs",
+                    "GRANT ALL ON app.* TO jobs",
+                    "SET sql_mode = 'PIPES_AS_CONCAT', collation_connection = 'utf8mb4_bin'",
+                    "CREATE DEFINER = jobs EVENT app.`ti``ck` ON SCHEDULE EVERY 1 SECOND DO INSERT INTO app.ticks SELECT @@server_id FROM DUAL"
+                            + " WHERE NOT EXISTS (SELECT 1 FROM app.ticks WHERE server = @@server_id)",
+                    "CREATE EVENT app.retired ON SCHEDULE EVERY 1 SECOND DISABLE DO DELETE FROM app.ticks",
+                    "SET sql_mode = DEFAULT");
+            awaitTick(first);
+            String events = enabledEvents(first);
+            fixture.servers().awaitCaughtUp(SOON);
+
+            takeOverCleanly(fixture);
+
+            assertThat(enabledEvents(second)).isEqualTo(events);
+            assertThat(enabledEvents(first)).isEmpty();
+            awaitTick(second);
+            SandboxServer third = fixture.server("replica2");
+            SandboxTopology.awaitCaughtUp(third, second, SOON);
+            fixture.rule("replica2", PromotionRule.PREFER);
+            fixture.awaitHealthy(second, 2);
+            fixture.awaitRounds(2);
+
+            second.kill();
+
+            assertThat(fixture.awaitRecovery(2).successor()).contains(third.key());
+            awaitTick(third);
+            assertThat(enabledEvents(third)).isEqualTo(events);
+
+            second.start();
+            FailoverFixture.waiting("the old primary is fenced")
+                    .until(() ->
+                            second.isSeenReadOnly() && fixture.member(second).isLastCheckValid());
+            fixture.operator().command("rejoin/" + at(second));
+
+            assertThat(enabledEvents(second)).isEmpty();
+            assertThat(fixture.writable()).containsExactly(third);
+            assertThat(second.replication().source()).contains(third.key());
+        }
+    }
+
+    private static void awaitTick(SandboxServer server) {
+        FailoverFixture.waiting("the event runs on " + server)
+                .until(() -> server.queryOne("SELECT 1 FROM app.ticks WHERE server = @@server_id")
+                        .isPresent());
+    }
+
+    private static String enabledEvents(SandboxServer server) {
+        return server.queryOne(
+                        "SELECT COALESCE(GROUP_CONCAT(event_name, definer, sql_mode, collation_connection), '') FROM information_schema.events WHERE status = 'ENABLED'")
+                .orElse("");
+    }
+
+    private static FailoverFixture idle(ServerDistribution version, int replicas, Map<String, ?> settings) {
+        FailoverFixture fixture = FailoverFixture.start(version, builder -> builder.replicas(replicas), settings);
+        fixture.awaitRows(1);
+        fixture.load().stop();
+        return fixture;
+    }
+
+    private static JsonNode takeOver(FailoverFixture fixture) {
+        return fixture.operator()
+                .read("graceful-master-takeover-auto/" + at(fixture.primary()) + "/" + at(fixture.server("replica1")));
+    }
+
+    private static void takeOverCleanly(FailoverFixture fixture) {
+        JsonNode answer = takeOver(fixture);
+        assertThat(answer.path("Code").asText())
+                .as(answer.path("Message").asText())
+                .isEqualTo("OK");
+        assertThat(fixture.awaitRecovery().result().orElseThrow().errors()).isEmpty();
+    }
+
+    private static String at(SandboxServer server) {
+        return server.key().host() + "/" + server.port();
+    }
+}

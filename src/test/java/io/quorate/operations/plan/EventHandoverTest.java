@@ -1,0 +1,36 @@
+package io.quorate.operations.plan;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.quorate.model.Instance;
+import io.quorate.model.Topologies;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+
+class EventHandoverTest {
+
+    private static Instance server(String words) {
+        return Topologies.parse("db1 " + words)
+                .members()
+                .iterator()
+                .next()
+                .instance()
+                .orElseThrow();
+    }
+
+    @Test
+    void withThePolicyOffNothingMovesAndAWarningIsGiven() {
+        EventHandover handover = new EventHandover(server("runs-event=job"), server("has-event=job"), false);
+        assertThat(List.of(handover.disabling(), handover.enabling(), handover.restoring()))
+                .allMatch(Plan::isEmpty);
+        assertThat(handover.obstacle()).isEmpty();
+        assertThat(handover.warning()).isPresent();
+    }
+
+    @Test
+    void anEventThatRunsOnBothServersIsLeftAlone() {
+        EventHandover handover = new EventHandover(server("runs-event=job"), server("runs-event=job"), true);
+        assertThat(List.of(handover.disabling(), handover.enabling())).allMatch(Plan::isEmpty);
+        assertThat(handover.warning()).isEmpty();
+    }
+}
