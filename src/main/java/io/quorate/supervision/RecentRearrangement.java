@@ -12,7 +12,7 @@ import java.util.Set;
 import java.util.stream.Collectors;
 
 /**
- * Delays a failover while the topology may be incomplete. Servers are polled independently: if a primary dies just after a
+ * Delays a recovery while the topology may be incomplete. Servers are polled independently: if a primary dies just after a
  * manual rebuild, some of its replicas still appear under their previous source and would be left out of the failover.
  * A topology that has been stable, or that has only direct replicas, is never delayed. For one supervisor's thread.
  */

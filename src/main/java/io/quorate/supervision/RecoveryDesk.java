@@ -115,7 +115,7 @@ final class RecoveryDesk {
             return;
         }
         Optional<RecoveryKind> wanted = diagnosis.actionability().recovery();
-        if (wanted.filter(RecoveryKind::replacesHead).isPresent() && awaitsProbes(key, topology, now)) {
+        if (wanted.isPresent() && awaitsProbes(key, topology, now)) {
             return;
         }
         FailureSummary failure = summary(diagnosis, topology, "");

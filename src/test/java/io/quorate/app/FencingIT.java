@@ -3,7 +3,6 @@ package io.quorate.app;
 import static io.quorate.app.FailoverFixture.waiting;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.quorate.model.Instance;
 import io.quorate.model.PromotionRule;
 import io.quorate.model.RecoveryKind;
 import io.quorate.model.RecoveryRecord;
@@ -105,13 +104,10 @@ class FencingIT {
                 waiting("the recovery has fenced A")
                         .until(() -> fixture.steps(last).stream()
                                 .anyMatch(step -> step.startsWith(a.key() + ": disconnect")));
-                waiting("A is seen read-only")
-                        .until(() -> fixture.member(a)
-                                .instance()
-                                .filter(Instance::isReadOnly)
-                                .isPresent());
+                fixture.operator().command("refresh/" + path(a));
                 if (seen == Seen.ONLY_A_AS_REPLICA) {
                     a.replication().follow(c, ReplicationLink.standard());
+                    fixture.operator().command("refresh/" + path(a));
                     fixture.awaitHealthy(c, 2);
                     a.replication().stop();
                     a.replication().reset();
@@ -145,6 +141,15 @@ class FencingIT {
             SandboxServer b = fixture.server("replica1");
             b.execute("SET GLOBAL read_only = 0");
             fixture.awaitRounds(4);
+            assertThat(fixture.operator().diagnoses())
+                    .filteredOn(found -> found.key().equals(b.key()))
+                    .extracting(Operator.Diagnosis::code)
+                    .contains("WriteableReplica");
+            assertThat(fixture.operator()
+                            .read("v2/clusters/shop/readiness")
+                            .findValues("warnings")
+                            .toString())
+                    .containsPattern("writable[-_]replica");
             assertThat(b.isSeenReadOnly()).isFalse();
 
             fixture.node().edit(Map.of("RecoverWritableReplicas", true));

@@ -19,7 +19,6 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.CopyOnWriteArrayList;
-import java.util.concurrent.Flow.Subscription;
 import java.util.function.Consumer;
 
 /** A log of one node in memory: what is proposed is applied at once. */
