@@ -9,16 +9,20 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.quorate.model.PromotionRule;
 import io.quorate.model.RecoveryRecord;
 import io.quorate.sandbox.Lossless;
+import io.quorate.sandbox.ReplicaSpec;
 import io.quorate.sandbox.SandboxServer;
 import io.quorate.sandbox.ServerDistribution;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.sql.Statement;
+import java.time.Duration;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** The primary dies while a session holds a lock on a replica. Each lock is held until the test releases it. */
+/** A source dies while a session holds a lock on a replica. Each lock is held until the test releases it. */
 class StuckReplicaIT {
 
     private static final String READ_LOCK = "FLUSH TABLES WITH READ LOCK";
@@ -147,6 +151,59 @@ class StuckReplicaIT {
                             .notes()
                             .downtimes()
                             .containsKey(hung.key()));
+        }
+    }
+
+    @Test
+    void aLockedReplicaOfADeadIntermediateSourceGetsANewSource() throws SQLException {
+        try (FailoverFixture fixture = FailoverFixture.start(
+                MYSQL_8_0,
+                builder -> builder.replicas(1).replica(ReplicaSpec.named("low").below("replica1")),
+                Map.of("RecoverIntermediateMasterClusterFilters", List.of("*")))) {
+            SandboxServer locked = fixture.server("low");
+            try (Connection backup = locked.connect()) {
+                execute(backup, READ_LOCK);
+                fixture.awaitRows(20);
+                fixture.server("replica1").kill();
+
+                fixture.awaitSettled(fixture.awaitRecovery());
+
+                assertThat(locked.replication().source())
+                        .contains(fixture.primary().key());
+            }
+            fixture.load().stop();
+            long rows = fixture.load().acknowledged();
+            waiting("all rows arrive").until(() -> Inspection.of(locked).rowsUpTo(rows) == rows);
+        }
+    }
+
+    /** The relay log survives the change of source, and ends with half a transaction. */
+    @Test
+    @Tag("long")
+    void aLockedReplicaRollsBackATransactionThatWasCutOff() throws SQLException {
+        try (FailoverFixture fixture = FailoverFixture.start(MYSQL_8_0, builder -> builder.replicas(2));
+                Connection backup = fixture.server("replica1").connect()) {
+            SandboxServer locked = fixture.server("replica1");
+            fixture.load().stop();
+            fixture.primary().execute("CREATE TABLE app.wide (id INT PRIMARY KEY, content LONGTEXT)");
+            fixture.servers().awaitCaughtUp(Duration.ofMinutes(1));
+            execute(backup, "LOCK INSTANCE FOR BACKUP");
+            Optional<String> before = locked.replication().status("Read_Source_Log_Pos");
+            fixture.primary()
+                    .execute("INSERT INTO app.wide WITH RECURSIVE n (i) AS (SELECT 1 UNION ALL SELECT i + 1 FROM n"
+                            + " WHERE i < 100) SELECT i, REPEAT('x', 1000000) FROM n");
+            waiting("the transaction is on its way")
+                    .pollInterval(Duration.ofMillis(2))
+                    .until(() ->
+                            !locked.replication().status("Read_Source_Log_Pos").equals(before));
+            fixture.primary().kill();
+
+            SandboxServer promoted = fixture.aftermathOf(fixture.awaitRecovery())
+                    .isFollowedByAll()
+                    .promoted();
+
+            String count = "SELECT COUNT(*) FROM app.wide";
+            assertThat(locked.queryOne(count)).isEqualTo(promoted.queryOne(count));
         }
     }
 
