@@ -2,18 +2,21 @@ package io.quorate.supervision;
 
 import io.quorate.model.Instance;
 import io.quorate.model.InstanceKey;
+import io.quorate.model.ScheduledEvents;
 import io.quorate.model.ServerStatus;
 import io.quorate.model.ServerStatus.Event;
 import io.quorate.model.ServerStatus.Mark;
 import io.quorate.model.ServerStatus.State;
 import io.quorate.mysql.ServerException;
 import io.quorate.mysql.ServerGateway;
+import io.quorate.operations.plan.EventHandover;
 import io.quorate.operations.run.ForcedClosing;
 import io.quorate.operations.run.StatusWriter;
 import io.quorate.operations.run.Tenure;
 import io.quorate.recovery.run.Surroundings;
 import java.time.Duration;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -68,11 +71,30 @@ final class FenceCheck {
         }
         try (ServerGateway gateway = with.gateways().forOperations(key)) {
             ForcedClosing.close(gateway, with.gateways().forOperations(key), true, READ_ONLY_LIMIT, with.operationIo());
+            disableEvents(gateway, server);
         }
         return commit(
                 Event.FENCED,
                 (status.state() == State.FENCED ? " became writable again" : " came back writable")
                         + " and was set read-only; it stays fenced until rejoin or release-fence");
+    }
+
+    /** A failure here must not keep the fence from being recorded. */
+    private void disableEvents(ServerGateway gateway, Instance server) {
+        List<ScheduledEvents.Name> events = EventHandover.toFence(server);
+        if (events.isEmpty()
+                || !with.policies()
+                        .of(status.primary().toString())
+                        .recovery()
+                        .promotion()
+                        .movesEvents()) {
+            return;
+        }
+        try {
+            gateway.disableEvents(events);
+        } catch (ServerException e) {
+            LOG.warn("Scheduled events {} can still write on {}; disable them: {}", events, key, e.getMessage());
+        }
     }
 
     CompletionStage<?> releaseIfPrimary() {

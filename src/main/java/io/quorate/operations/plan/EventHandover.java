@@ -101,11 +101,16 @@ public final class EventHandover {
     }
 
     /** Part of fencing. MariaDB has no {@code super_read_only}, so events with a privileged definer keep writing. */
+    public static List<Name> toFence(Instance old) {
+        return old.version().isMariaDb() && old.events().access() == Access.FULL
+                ? old.events().running()
+                : List.of();
+    }
+
     public static Optional<Step> fencing(Instance old) {
-        List<Name> running = old.events().running();
-        return old.version().isMariaDb() && !running.isEmpty() && old.events().access() == Access.FULL
-                ? Optional.of(new Step.Perform(old.key(), new ServerAction.SwitchEvents(running, false)))
-                : Optional.empty();
+        return Optional.of(toFence(old))
+                .filter(events -> !events.isEmpty())
+                .map(events -> new Step.Perform(old.key(), new ServerAction.SwitchEvents(events, false)));
     }
 
     /** A failure is reported and stops nothing else. */

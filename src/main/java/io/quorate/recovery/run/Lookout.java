@@ -18,7 +18,10 @@ import java.util.concurrent.TimeUnit;
  */
 public final class Lookout implements AutoCloseable {
 
-    /** A server that lives answers within this time, connecting included; later counts as not yet. */
+    /** For one reply of a distant server. */
+    private static final Duration REPLY_LIMIT = Duration.ofMillis(400);
+
+    /** A nearby server answers within this time, connecting included. */
     private static final Duration PATIENCE = Duration.ofMillis(250);
 
     /** A request to a server that hangs is left open for so long. */
@@ -44,9 +47,20 @@ public final class Lookout implements AutoCloseable {
             current = request;
             left = PATIENCE.minusNanos(System.nanoTime() - askedAt);
         }
-        return left.isNegative() || left.isZero()
-                ? CompletableFuture.completedFuture(current.getNow(false))
-                : current.copy().completeOnTimeout(false, left.toMillis(), TimeUnit.MILLISECONDS);
+        return await(current, left);
+    }
+
+    /** Waits longer while replies keep arriving: a login to a distant server takes seconds. */
+    private CompletionStage<Boolean> await(CompletableFuture<Boolean> current, Duration limit) {
+        CompletableFuture<Boolean> waited = limit.toMillis() <= 0
+                ? CompletableFuture.completedFuture(false)
+                : current.copy().completeOnTimeout(false, limit.toMillis(), TimeUnit.MILLISECONDS);
+        return waited.thenCompose(answered -> {
+            Duration more = line.silence().map(REPLY_LIMIT::minus).orElse(Duration.ZERO);
+            return current.isDone() || more.toMillis() <= 0
+                    ? CompletableFuture.completedFuture(current.getNow(false))
+                    : await(current, more);
+        });
     }
 
     /** Asks, unless a question is open: so that a later look finds one that has been open for long enough. */

@@ -35,6 +35,8 @@ public record Warning(Kind kind, String sentence) {
         KNOWN_LOSS,
         /** Semi-sync is on, and clients may be told that something is written though no replica has it. */
         IMPATIENT_SEMI_SYNC,
+        /** The primary uses semi-sync and the successor lacks a plugin for it. */
+        NO_SEMI_SYNC_PLUGIN,
         /** Replicas would not follow the successor. */
         LOST_REPLICA,
         /** The nodes may not do on a replica what would be needed. */

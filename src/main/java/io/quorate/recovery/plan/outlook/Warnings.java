@@ -3,6 +3,7 @@ package io.quorate.recovery.plan.outlook;
 import io.quorate.model.Instance;
 import io.quorate.model.InstanceKey;
 import io.quorate.model.Member;
+import io.quorate.model.SemiSync;
 import io.quorate.model.Topology;
 import io.quorate.operations.plan.EventHandover;
 import io.quorate.recovery.plan.CandidateVerdict;
@@ -138,6 +139,7 @@ final class Warnings {
         addOfChoice(succession, successor);
         addOfLogs(outlook.server());
         addOfPlaces(outlook.server(), successor);
+        addOfSemiSync(outlook.server(), successor);
         topology.member(successor)
                 .map(Member::lag)
                 .filter(lag -> lag.isKnownToExceed(LATE))
@@ -155,6 +157,22 @@ final class Warnings {
                 .map(verdict -> verdict.key() + ": " + String.join(", ", verdict.reasons()))
                 .toList();
         return each.isEmpty() ? "" : " (" + String.join("; ", each) + ")";
+    }
+
+    private void addOfSemiSync(InstanceKey primary, InstanceKey successor) {
+        SemiSync next = semiSync(successor);
+        if (semiSync(primary).sourceEnabled() && !next.isAvailable() && !next.sourceEnabled()) {
+            add(
+                    Kind.NO_SEMI_SYNC_PLUGIN,
+                    successor + " would commit without semi-sync; install the source and replica plugins there");
+        }
+    }
+
+    private SemiSync semiSync(InstanceKey key) {
+        return topology.member(key)
+                .flatMap(Member::instance)
+                .map(Instance::semiSync)
+                .orElse(SemiSync.NONE);
     }
 
     private void addOfLogs(InstanceKey head) {

@@ -168,6 +168,19 @@ public final class Remainder {
                 .orElse(Plan.NOTHING);
     }
 
+    /** Whether {@link #forward} leaves the old primary without a source: the target's coordinates at its promotion are lost. */
+    public boolean leavesPrimaryDetached() {
+        boolean isByPosition = positioning().isEmpty()
+                || live(target)
+                        .flatMap(Instance::channel)
+                        .filter(link -> link.source().equals(primary) && !link.usesGtid())
+                        .isPresent();
+        return isByPosition
+                && live(primary)
+                        .filter(old -> !old.above().equals(Optional.of(target)))
+                        .isPresent();
+    }
+
     /** It may have taken writes all the time, so that it need not have all that the primary has. */
     private Plan catchingUp(ReplicationChannel link) {
         return live(primary).isPresent() && link.usesGtid()

@@ -100,6 +100,10 @@ final class Completion implements Work {
     private CompletionStage<Done> forward(Remainder rest) {
         place.record(rest.target() + " takes writes already; what is left is done");
         place.agree(new Aftermath(place.assignment(), place.policy()).ofExchange(rest.target(), place.with()));
+        if (rest.leavesPrimaryDetached()) {
+            ledger.error(rest.primary() + " does not replicate: without GTIDs its position in the binary log of "
+                    + rest.target() + " is unknown; attach it manually");
+        }
         return run(rest.forward()).thenApply(report -> {
             InstanceKey target = rest.target();
             RecoveryRecord.Result result = ledger.succeeded(

@@ -151,6 +151,13 @@ class OutlookTest {
     }
 
     @Test
+    void warnsOfASuccessorWithoutSemiSyncPlugins() {
+        assertThat(readiness("db1 primary writable semi-sync-source\n+ db2").warnings())
+                .extracting(Warning::kind)
+                .contains(Warning.Kind.NO_SEMI_SYNC_PLUGIN);
+    }
+
+    @Test
     void warnsOfSemiSyncThatGivesUpWaiting() {
         assertThat(readiness("db1 primary writable semi-sync-active clients=2\n+ db2 semi-sync-replica\n+ db3")
                         .warnings())

@@ -1,0 +1,61 @@
+package io.quorate.app;
+
+import io.quorate.sandbox.Lossless;
+import io.quorate.sandbox.SandboxServer;
+import io.quorate.sandbox.ServerDistribution;
+import java.sql.Connection;
+import java.util.Map;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.Future;
+import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.Test;
+
+/** A binary log rotation that waits for semi-sync blocks the status statement of a primary that is alive. */
+class BlockedBinaryLogIT {
+
+    @Test
+    void thePrimaryIsDiagnosedAsLockedAndKeepsItsRole() throws Exception {
+        ServerDistribution version = ServerDistribution.MYSQL_8_4;
+        ExecutorService client = Executors.newSingleThreadExecutor();
+        try (FailoverFixture fixture = FailoverFixture.start(
+                version,
+                builder -> builder.replicas(1).with(Lossless.options(version)),
+                Map.of("ReasonableLockedSemiSyncMasterSeconds", 1, "InstancePollSeconds", 1))) {
+            SandboxServer primary = fixture.primary();
+            fixture.server("replica1")
+                    .execute("SET GLOBAL rpl_semi_sync_replica_enabled = 0", "STOP REPLICA", "START REPLICA");
+            Lossless.await(primary, true);
+            FailoverFixture.waiting("a commit waits")
+                    .until(() -> fixture.member(primary)
+                                    .instance()
+                                    .orElseThrow()
+                                    .semiSync()
+                                    .waitingCommits()
+                            > 0);
+            Future<Boolean> rotation = client.submit(() -> {
+                try (Connection connection = primary.connect();
+                        var statement = connection.createStatement()) {
+                    connection.setNetworkTimeout(Runnable::run, 0);
+                    return statement.execute("FLUSH BINARY LOGS");
+                }
+            });
+
+            FailoverFixture.waiting("probes succeed without coordinates")
+                    .until(() -> fixture.member(primary)
+                            .instance()
+                            .orElseThrow()
+                            .binaryLog()
+                            .coordinates()
+                            .isEmpty());
+            fixture.awaitRounds(3);
+            fixture.awaitDiagnosis(primary, "LockedSemiSyncMaster", "");
+            fixture.assertNothingWasDone();
+
+            Lossless.await(primary, false);
+            rotation.get(1, TimeUnit.MINUTES);
+        } finally {
+            client.shutdownNow();
+        }
+    }
+}

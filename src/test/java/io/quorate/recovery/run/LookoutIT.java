@@ -1,0 +1,39 @@
+package io.quorate.recovery.run;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.quorate.model.InstanceKey;
+import io.quorate.model.Secret;
+import io.quorate.mysql.JdbcServerGateways;
+import io.quorate.mysql.ServerGateways;
+import io.quorate.mysql.Settings;
+import io.quorate.sandbox.SandboxServer;
+import io.quorate.sandbox.ServerDistribution;
+import io.quorate.sandbox.StallableLink;
+import io.quorate.sandbox.TestServers;
+import java.time.Duration;
+import java.time.InstantSource;
+import org.awaitility.Awaitility;
+import org.junit.jupiter.api.Test;
+
+class LookoutIT {
+
+    @Test
+    void aDistantPrimaryThatAnswersIsSeen() {
+        SandboxServer server = TestServers.shared(ServerDistribution.MYSQL_8_0);
+        ServerGateways gateways =
+                new JdbcServerGateways(Settings.withAccount("quorate", Secret.of("quorate")), InstantSource.system());
+        try (StallableLink link = StallableLink.to(server.port());
+                Lookout lookout = new Lookout(
+                        gateways.forProbing(new InstanceKey("127.0.0.1", link.port())),
+                        call -> new Thread(call).start())) {
+            link.setRoundTrip(Duration.ofMillis(300));
+            Awaitility.await()
+                    .atMost(Duration.ofSeconds(40))
+                    .until(() -> lookout.look().toCompletableFuture().join());
+
+            link.stall();
+            assertThat(lookout.look().toCompletableFuture().join()).isFalse();
+        }
+    }
+}
