@@ -63,6 +63,7 @@ class PrimaryRoleIT {
             if (isMariaDb) {
                 assertThat(old.queryColumn("SHOW SLAVE 'shop' STATUS", "Connect_Retry"))
                         .contains("7");
+                old.execute("STOP SLAVE 'shop'", "RESET SLAVE 'shop' ALL");
             } else {
                 assertThat(old.queryOne(
                                 "SELECT CONCAT_WS(' ', channel_name, connection_retry_interval, heartbeat_interval, tls_version, compression_algorithm)"
