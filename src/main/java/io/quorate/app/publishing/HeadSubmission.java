@@ -44,6 +44,9 @@ final class HeadSubmission {
     /** Who was told of as claiming to be the head of what, so that it is told once. */
     private final Map<String, InstanceKey> disputes = new ConcurrentHashMap<>();
 
+    /** Primaries whose key is too long, so that each is reported once. */
+    private final Map<String, InstanceKey> unpublishable = new ConcurrentHashMap<>();
+
     HeadSubmission(ReplicatedLog log, ReadModel readModel, HostNames hostNames, String prefix) {
         this.log = log;
         this.readModel = readModel;
@@ -184,7 +187,12 @@ final class HeadSubmission {
 
     private void write(String base, InstanceKey head, KeyValues store) {
         HeadPairs.of(hostNames, base, head).thenAccept(pairs -> {
-            if (KeyValues.problemWithKey(base).isEmpty() && differs(pairs, store)) {
+            Optional<String> problem = KeyValues.problemWithKey(base + "/hostname");
+            if (problem.isPresent()) {
+                if (!head.equals(unpublishable.put(base, head))) {
+                    LOG.warn("Cannot publish {} as primary: {}. Give the cluster a shorter alias", head, problem.get());
+                }
+            } else if (differs(pairs, store)) {
                 propose(base, pairs, store.version(base));
             }
         });

@@ -16,6 +16,7 @@ import io.quorate.policy.ClusterPolicy;
 import io.quorate.recovery.plan.RecoveryPolicy;
 import io.quorate.statemachine.Change;
 import io.quorate.statemachine.Outcome;
+import io.quorate.statemachine.RecoveryChange.PublishSuccessor;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -186,7 +187,12 @@ public final class Workplace implements AutoCloseable {
 
     /** Nobody waits for it before the end. */
     public synchronized void agree(List<Change> wanted) {
-        wanted.forEach(change -> changes.add(with.log().propose(change).toCompletableFuture()));
+        for (Change change : wanted) {
+            CompletionStage<Outcome> outcome = change instanceof PublishSuccessor keys
+                    ? SuccessorPublication.propose(keys, with.log(), this::record)
+                    : with.log().propose(change);
+            changes.add(outcome.toCompletableFuture());
+        }
     }
 
     /** Completes, never exceptionally, when the log has taken or lost all that was told so far. */

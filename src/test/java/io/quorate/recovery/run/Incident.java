@@ -52,6 +52,7 @@ final class Incident {
     RecoveryPolicy policy = RecoveryPolicy.DEFAULT.with(RecoveryPolicy.Scope.DEFAULT.withPrimaries(ClusterFilter.ALL));
     HookSettings hooks = HookSettings.none();
     String clusterDomain = "";
+    String alias = "orders";
     private final ActorTestKit kit;
     private final ExecutorService blocking;
     private final Topology topology;
@@ -92,7 +93,7 @@ final class Incident {
                 "the primary does not answer",
                 List.of(failed + " refused the connection"),
                 topology.name(),
-                "orders",
+                alias,
                 clusterDomain,
                 kind == RecoveryKind.PRIMARY,
                 kind == RecoveryKind.CO_PRIMARY,
