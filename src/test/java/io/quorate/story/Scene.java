@@ -19,6 +19,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
+import java.util.stream.Collectors;
 
 /**
  * A primary with its replicas, all behind links, an application that writes, and a group that watches. Servers are
@@ -170,6 +171,14 @@ final class Scene implements AutoCloseable {
     /** What this server had received when the last other one was struck. */
     GtidSet received(SandboxServer server) {
         return received.getOrDefault(server, NOTHING);
+    }
+
+    /** The end of each server's error log, for the report of a failed round. */
+    String serverLogs() {
+        return servers().stream()
+                .map(server ->
+                        "\n--- " + server + (server.isRunning() ? ", running\n" : ", not running\n") + server.logTail())
+                .collect(Collectors.joining());
     }
 
     // ---- waiting

@@ -67,7 +67,7 @@ final class SoakRound {
                                     scene.struck(),
                                     answer.map(Prediction::summary),
                                     scene.application().refusals(),
-                                    scene.watchers().timeline(earlierRecovery)),
+                                    scene.watchers().timeline(earlierRecovery) + scene.serverLogs()),
                     e);
         } finally {
             setup.endBackup();
