@@ -172,20 +172,25 @@ public record Instance(
 
     /** The same server with what only its neighbours could tell. */
     public Instance withGtid(GtidState newGtid) {
-        return with(newGtid, channels, lag);
+        return with(newGtid, channels, lag, semiSync);
     }
 
     /** The same with other links. */
     public Instance withChannels(List<ReplicationChannel> newChannels) {
-        return with(gtid, newChannels, lag);
+        return with(gtid, newChannels, lag, semiSync);
     }
 
     /** The same with another lag. */
     public Instance withLag(ReplicationLag newLag) {
-        return with(gtid, channels, newLag);
+        return with(gtid, channels, newLag, semiSync);
     }
 
-    private Instance with(GtidState newGtid, List<ReplicationChannel> newChannels, ReplicationLag newLag) {
+    public Instance withSemiSync(SemiSync newSemiSync) {
+        return with(gtid, channels, lag, newSemiSync);
+    }
+
+    private Instance with(
+            GtidState newGtid, List<ReplicationChannel> newChannels, ReplicationLag newLag, SemiSync newSemiSync) {
         return new Instance(
                 key,
                 alias,
@@ -199,7 +204,7 @@ public record Instance(
                 newGtid,
                 newChannels,
                 newLag,
-                semiSync,
+                newSemiSync,
                 group,
                 replicas,
                 place,

@@ -93,4 +93,21 @@ public record SemiSync(
                 newPriority,
                 isLossless);
     }
+
+    /** Asked to wait for acknowledgements; whether it really waits stays as observed. */
+    public SemiSync withSourceEnabled() {
+        return new SemiSync(
+                isAvailable,
+                true,
+                sourceActive,
+                sourceTimeout,
+                waitForReplicas,
+                waitsAlone,
+                sourceClients,
+                waitingCommits,
+                replicaEnabled,
+                replicaActive,
+                priority,
+                isLossless);
+    }
 }

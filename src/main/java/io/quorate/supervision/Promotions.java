@@ -8,6 +8,7 @@ import io.quorate.model.ReplicationChannel;
 import java.time.Instant;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 
 /**
@@ -51,6 +52,24 @@ final class Promotions {
                         recovery.ended().filter(lastSeen.get()::isBefore).isPresent())
                 .max(Comparator.comparing(recovery -> recovery.ended().orElseThrow()))
                 .map(recovery -> recovery.failure().key());
+    }
+
+    /**
+     * A server that failed before any probe saw it writable counts as having inherited semi-sync from the primary it
+     * replaced. Its own successor would otherwise be asynchronous.
+     *
+     * @param known the latest observation of each server
+     */
+    static Observation withInheritedSemiSync(
+            Observation seen, List<RecoveryRecord> recoveries, Map<InstanceKey, Observation> known) {
+        return replacedBy(seen, recoveries)
+                .map(known::get)
+                .flatMap(Observation::instance)
+                .filter(replaced -> replaced.semiSync().sourceEnabled())
+                .flatMap(replaced -> seen.instance())
+                .filter(own -> own.isReadOnly() && own.semiSync().isAvailable())
+                .map(own -> seen.with(own.withSemiSync(own.semiSync().withSourceEnabled())))
+                .orElse(seen);
     }
 
     static Instance withoutSource(Instance instance) {

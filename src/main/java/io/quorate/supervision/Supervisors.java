@@ -222,8 +222,9 @@ public final class Supervisors extends AbstractBehavior<Supervisors.Command> {
         }
         followSourceChange(observation);
         List<RecoveryRecord> recoveries = log.state().recoveries().recoveries();
+        Observation promoted = Promotions.heeded(sourceChanges.corrected(observation), recoveries);
         Observation filled =
-                withErrant(Promotions.heeded(sourceChanges.corrected(observation), recoveries), recoveries);
+                withErrant(Promotions.withInheritedSemiSync(promoted, recoveries, seats.observations()), recoveries);
         seats.place(filled, replyTo);
         filled.instance().ifPresent(instance -> admission.proposeNeighbours(instance, watched));
         // Last: whatever goes wrong there, the server is looked after.

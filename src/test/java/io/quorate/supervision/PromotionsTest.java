@@ -5,9 +5,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.quorate.model.Member;
 import io.quorate.model.Observation;
 import io.quorate.model.RecoveryKind;
+import io.quorate.model.SemiSync;
 import io.quorate.model.Topologies;
+import io.quorate.model.Topology;
 import io.quorate.readmodel.FakeLog;
 import io.quorate.readmodel.PastRecoveries;
+import java.util.stream.Collectors;
 import org.junit.jupiter.api.Test;
 
 class PromotionsTest {
@@ -54,5 +57,29 @@ class PromotionsTest {
         past.recovered(RecoveryKind.INTERMEDIATE_SOURCE, "db5", "db2");
         past.recovered("db1", "");
         assertThat(heeded("timeout seen=2s").above()).contains(Topologies.key("db1"));
+    }
+
+    @Test
+    void aSuccessorThatWasNeverSeenWritableHasInheritedSemiSync() {
+        past.recovered("db1", "db2");
+
+        assertThat(semiSync("semi-sync-active", "timeout").sourceEnabled()).isTrue();
+        assertThat(semiSync("semi-sync-active", "timeout").sourceActive()).isFalse();
+        assertThat(semiSync("semi-sync-active", "timeout writable").sourceEnabled())
+                .isFalse();
+        assertThat(semiSync("semi-sync-active", "read-only").sourceEnabled()).isFalse();
+        assertThat(semiSync("semi-sync-replica", "timeout").sourceEnabled()).isFalse();
+    }
+
+    private SemiSync semiSync(String replaced, String successor) {
+        Topology topology =
+                Topologies.parse("db1 timeout " + replaced + "\n+ db2 semi-sync-replica seen=2s " + successor);
+        return Promotions.withInheritedSemiSync(
+                        topology.member(Topologies.key("db2")).orElseThrow().observation(),
+                        log.state().recoveries().recoveries(),
+                        topology.members().stream().collect(Collectors.toMap(Member::key, Member::observation)))
+                .instance()
+                .orElseThrow()
+                .semiSync();
     }
 }

@@ -24,7 +24,7 @@ final class CommitCheck {
     private static final Duration REGISTERS_WITHIN = Duration.ofSeconds(3);
 
     private static final Duration BETWEEN_PROBES = Duration.ofMillis(20);
-    private static final Duration ANSWERS_WITHIN = Duration.ofSeconds(5);
+    private static final Duration ANSWERS_WITHIN = Duration.ofSeconds(3);
 
     private final Workplace place;
     private final InstanceKey primary;

@@ -25,6 +25,8 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
 
 /** What the parts of one recovery share: its lines to servers, its fence, its journal and what it told the group. */
@@ -32,6 +34,8 @@ public final class Workplace implements AutoCloseable {
 
     /** More than a busy server takes. */
     private static final Duration ANSWERS_WITHIN = Duration.ofSeconds(2);
+
+    private static final Duration LAST_STEP_WITHIN = Duration.ofSeconds(5);
 
     private final Assignment assignment;
     private final Surroundings with;
@@ -45,6 +49,7 @@ public final class Workplace implements AutoCloseable {
     private final PlanExecutor executor;
     private final WorkInProgress.Work work;
     private final List<CompletableFuture<Outcome>> changes = new ArrayList<>();
+    private final AtomicInteger observedRuns = new AtomicInteger();
     private volatile boolean isClosed;
 
     public Workplace(Assignment assignment, Surroundings with, Tenure tenure, Fence cancellation) {
@@ -161,6 +166,7 @@ public final class Workplace implements AutoCloseable {
 
     /** For steps that may outlast the recovery: none changes a server after its end, and no connection stays open. */
     CompletionStage<PlanReport> runObserved(Plan plan, Consumer<StepReport> listener) {
+        observedRuns.incrementAndGet();
         Fence whileOpen = () -> isClosed ? Optional.of("the recovery has ended") : Optional.empty();
         return executor.run(plan, fence.and(whileOpen), step -> {
                     if (!isClosed) {
@@ -169,7 +175,7 @@ public final class Workplace implements AutoCloseable {
                     listener.accept(step);
                 })
                 .whenComplete((report, error) -> {
-                    if (isClosed) {
+                    if (observedRuns.decrementAndGet() == 0 && isClosed) {
                         lines.close();
                     }
                 });
@@ -206,7 +212,13 @@ public final class Workplace implements AutoCloseable {
     @Override
     public void close() {
         isClosed = true;
-        lines.close();
+        if (observedRuns.get() == 0) {
+            lines.close();
+        } else {
+            // A step that is starting a replica still has to restore replica_net_timeout.
+            CompletableFuture.delayedExecutor(LAST_STEP_WITHIN.toMillis(), TimeUnit.MILLISECONDS)
+                    .execute(lines::close);
+        }
         lookout.close();
         journal.whenFlushed(() -> with.work().end(work));
     }
