@@ -31,6 +31,7 @@ class RollingUpgradeIT {
                         "-XX:+UseSerialGC",
                         "-Xmn24m",
                         "-XX:TieredStopAtLevel=1",
+                        "-Dlogback.configurationFile=logback.xml",
                         "@" + ARGUMENTS,
                         "io.quorate.app.Main"),
                 Map.of());
