@@ -64,6 +64,8 @@ final class ServerOptions {
                 "--lc-messages-dir=" + installation.share(),
                 "--character-sets-dir=" + installation.share().resolve("charsets"),
                 "--socket=" + folder.resolve("s"),
+                // A starting server deletes all temporary tables in its tmpdir, which crashes a MariaDB that shares it.
+                "--tmpdir=" + folder,
                 "--pid-file=" + folder.resolve("pid"),
                 "--innodb-buffer-pool-size=32M",
                 "--innodb-use-native-aio=OFF",
