@@ -25,7 +25,7 @@ public interface ServerGateway extends AutoCloseable {
      * For {@link #startReplicationWarily}. A busy thread keeps it as its read timeout, so it exceeds the default wait for a
      * stalled primary: a thread that times out earlier reconnects with the usual limit and cannot be stopped.
      */
-    int WARY_CONNECT_SECONDS = 9;
+    int WARY_CONNECT_SECONDS = 14;
 
     /** The address it connects to. */
     InstanceKey key();
