@@ -16,7 +16,7 @@
     </license>
   </licenses>
 
-  <!-- Each version's reason stands in docs/dependencies.md. -->
+  <!-- Each version's reason stands in docs/internals/dependencies.md. -->
   <properties>
     <project.build.sourceEncoding>UTF-8</project.build.sourceEncoding>
     <project.build.outputTimestamp>2026-01-01T00:00:00Z</project.build.outputTimestamp>
@@ -376,7 +376,7 @@
                   <version>[3.8,)</version>
                 </requireMavenVersion>
                 <bannedDependencies>
-                  <message>Only Akka 2.8.5 and Akka HTTP 10.5.3 are under the Apache licence (docs/adr/0001), and Akka 2.8 needs slf4j 1.7.</message>
+                  <message>Only Akka 2.8.5 and Akka HTTP 10.5.3 are under the Apache licence (docs/internals/adr/0001), and Akka 2.8 needs slf4j 1.7.</message>
                   <excludes>
                     <exclude>com.typesafe.akka:*</exclude>
                     <exclude>org.slf4j:slf4j-api:[1.8,)</exclude>

@@ -16,7 +16,7 @@ import java.util.TreeSet;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 
-/** The house: which room may look into which (docs/architecture.md). A room that is missing here may import nothing. */
+/** The house: which room may look into which (docs/internals/architecture.md). A room that is missing here may import nothing. */
 class LayersTest {
 
     /** Rooms by name, longest match first: {@code recovery.plan} is not {@code recovery.run}. */

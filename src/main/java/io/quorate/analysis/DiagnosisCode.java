@@ -16,7 +16,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * What a server suffers from. One server has one code at a time; {@link StructureWarning}s come on top. When each one
- * holds stands in {@link Rules}; {@code docs/analysis.md} lists them for operators.
+ * holds stands in {@link Rules}; {@code docs/reference/analysis-codes.md} lists them for operators.
  */
 public enum DiagnosisCode {
     NO_PROBLEM("NoProblem", NONE, Subject.ANY, SHOW, null, "nothing is wrong"),

@@ -18,7 +18,7 @@ public final class FullSample {
     private static final int WIDTH = 110;
     private static final String HEAD = """
             // Every key with its default. Do not start from this file but from one of the small ones beside it,
-            // and copy from here what you need. docs/configuration.md has the same as a table.
+            // and copy from here what you need. docs/reference/configuration.md has the same as a table.
             //
             // In every text, ${NAME} or ${env:NAME:-default} is replaced by a variable of the environment, and
             // ${file:/path} by the content of a file. Comments and a comma before a closing bracket are allowed.

@@ -13,7 +13,7 @@ import org.slf4j.LoggerFactory;
 /**
  * A journal in a schema of a MySQL-compatible server (MySQL 5.7 and later, MariaDB), InnoDB. One writer: a named lock of
  * the server keeps a second one out, and every write transaction checks that nobody has taken over since. A transaction
- * that failed is never repeated, and its connection never used again. Reasons for the settings: docs/adr/0004.
+ * that failed is never repeated, and its connection never used again. Reasons for the settings: docs/internals/adr/0004.
  */
 final class MysqlStore implements JournalStore {
 

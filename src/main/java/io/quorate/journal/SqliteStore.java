@@ -19,7 +19,7 @@ import org.sqlite.SQLiteException;
 
 /**
  * A journal in an SQLite file of its own: write-ahead log, one fsync per commit, one writer in one process, checked by a
- * file lock. Reasons for the settings: docs/adr/0004.
+ * file lock. Reasons for the settings: docs/internals/adr/0004.
  */
 final class SqliteStore implements JournalStore {
 

@@ -12,12 +12,12 @@ import java.util.stream.Collectors;
 import org.junit.jupiter.api.Test;
 
 /**
- * The tables of {@code docs/analysis.md} say what the code says. To write them anew: run with
+ * The tables of {@code docs/reference/analysis-codes.md} say what the code says. To write them anew: run with
  * {@code -Dquorate.write-docs=true}.
  */
 class AnalysisDocTest {
 
-    private static final Path DOC = Path.of("docs/analysis.md");
+    private static final Path DOC = Path.of("docs/reference/analysis-codes.md");
 
     @Test
     void listsAllCodes() throws IOException {

@@ -11,7 +11,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 
-/** Without a replica that lost its primary there is no failover (docs/adr/0003). */
+/** Without a replica that lost its primary there is no failover (docs/internals/adr/0003). */
 class WitnessIT {
 
     private static final int ROUNDS = 2;

@@ -4,7 +4,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 
-/** The example of docs/client.md. */
+/** The example of docs/reference/cli.md. */
 final class ClientExample {
 
     private ClientExample() {}

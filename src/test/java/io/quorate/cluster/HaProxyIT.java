@@ -12,11 +12,11 @@ import org.junit.jupiter.api.Assumptions;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** The configuration that {@code docs/deploy-raft.md} prints, with other addresses, and the real HAProxy. */
+/** The configuration that {@code docs/deployment.md} prints, with other addresses, and the real HAProxy. */
 class HaProxyIT {
 
     private static final Path PROGRAM = Path.of("/usr/sbin/haproxy");
-    private static final Path DOCUMENTED = Path.of("docs", "deploy-raft.md");
+    private static final Path DOCUMENTED = Path.of("docs/deployment.md");
 
     @TempDir
     private Path folder;

@@ -13,7 +13,7 @@ import org.junit.jupiter.api.Test;
 class GeneratedFilesTest {
 
     private static final Path SAMPLE = Path.of("conf", "quorate-full.conf.json");
-    private static final Path PAGE = Path.of("docs", "configuration.md");
+    private static final Path PAGE = Path.of("docs/reference/configuration.md");
     private static final String FIRST_TABLE = "### Process, web, logging, audit\n";
 
     private static final Surroundings HERE =

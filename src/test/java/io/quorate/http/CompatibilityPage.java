@@ -15,7 +15,7 @@ import java.util.Set;
 import java.util.TreeMap;
 
 /**
- * Makes docs/compatibility.md: the old endpoints and commands from their lists, whether they are there from the table of
+ * Makes docs/reference/compatibility.md: the old endpoints and commands from their lists, whether they are there from the table of
  * endpoints and the client's commands, and how they differ from the remarks.
  */
 final class CompatibilityPage {

@@ -12,10 +12,10 @@ import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
 
-/** docs/compatibility.md promises nothing that is not there. */
+/** docs/reference/compatibility.md promises nothing that is not there. */
 class CompatibilityTest {
 
-    private static final Path PAGE = Path.of("docs/compatibility.md");
+    private static final Path PAGE = Path.of("docs/reference/compatibility.md");
 
     private static CompatibilityPage page() {
         try (TestNode node = new TestNode(FakeGroup.ofThree())) {

@@ -8,10 +8,10 @@ import java.nio.file.Path;
 import java.util.stream.Collectors;
 import org.junit.jupiter.api.Test;
 
-/** {@code docs/policies.md} has each setting. To write it anew: run with {@code -Dquorate.write-docs=true}. */
+/** {@code docs/recovery/policies.md} has each setting. To write it anew: run with {@code -Dquorate.write-docs=true}. */
 class PoliciesPageTest {
 
-    private static final Path PAGE = Path.of("docs/policies.md");
+    private static final Path PAGE = Path.of("docs/recovery/policies.md");
     private static final String BEGIN = "<!-- settings -->\n";
     private static final String END = "<!-- end of settings -->";
 

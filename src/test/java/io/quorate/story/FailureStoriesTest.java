@@ -20,10 +20,10 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.platform.commons.annotation.Testable;
 
-/** {@code docs/failure-stories.md} tells of tests that exist, and leaves none of theirs out. */
+/** {@code docs/internals/failure-scenarios.md} tells of tests that exist, and leaves none of theirs out. */
 class FailureStoriesTest {
 
-    private static final Path PAGE = Path.of("docs/failure-stories.md");
+    private static final Path PAGE = Path.of("docs/internals/failure-scenarios.md");
     private static final Path TESTS = Path.of("src/test/java");
     private static final Pattern STORY = Pattern.compile("`([A-Za-z]+IT)#([A-Za-z]+)`");
 

@@ -50,7 +50,7 @@ class SoakTest {
 
     @Test
     void everyFaultAndCircumstanceIsDocumented() throws IOException {
-        String page = Files.readString(Path.of("docs/soak.md"));
+        String page = Files.readString(Path.of("docs/internals/soak.md"));
         assertThat(Circumstance.values()).allSatisfy(which -> assertThat(page).contains("`" + which + "`"));
         assertThat(Fault.values()).allSatisfy(which -> assertThat(page).contains("`" + which + "`"));
     }

@@ -5,7 +5,7 @@
  * <p>Decides nothing and asks no server: it puts what this node sees before {@link
  * io.quorate.recovery.plan.outlook.Outlooks}.
  *
- * <p>Read {@link io.quorate.app.foresight.LiveForesight} first, then {@code docs/why-no-failover.md}.
+ * <p>Read {@link io.quorate.app.foresight.LiveForesight} first, then {@code docs/troubleshooting.md}.
  */
 @NullMarked
 package io.quorate.app.foresight;

@@ -4,7 +4,7 @@
  *
  * <p>Decides nothing about servers. Nothing here may hold up a recovery: all of it follows what the log has agreed on.
  *
- * <p>Read {@link io.quorate.app.publishing.HeadPublishing} first, then {@code docs/recovery/key-value-stores.md}.
+ * <p>Read {@link io.quorate.app.publishing.HeadPublishing} first, then {@code docs/recovery/service-discovery.md}.
  */
 @NullMarked
 package io.quorate.app.publishing;

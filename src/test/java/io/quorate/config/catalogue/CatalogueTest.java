@@ -18,7 +18,7 @@ import org.junit.jupiter.api.Test;
 
 class CatalogueTest {
 
-    /** Defaults that differ on purpose; docs/configuration.md tells why. */
+    /** Defaults that differ on purpose; docs/reference/configuration.md tells why. */
     private static final Map<String, Object> OURS =
             Map.of("MasterFailoverLostInstancesDowntimeMinutes", 525_600, "AuditToBackendDB", true);
 

@@ -16,7 +16,7 @@ import org.junit.jupiter.api.Test;
  */
 class RaftMutationIT {
 
-    private static final Path PAGE = Path.of("docs", "consensus-testing.md");
+    private static final Path PAGE = Path.of("docs/internals/raft-testing.md");
     private static final String BEGIN = "<!-- mutants: begin -->";
     private static final String END = "<!-- mutants: end -->";
     private static final long FIRST_SEED = 1_000;

@@ -8,7 +8,7 @@ final class SimulationFailure extends RuntimeException {
     private final String promise;
 
     /**
-     * @param promise the invariant's name, as in docs/consensus-testing.md
+     * @param promise the invariant's name, as in docs/internals/raft-testing.md
      * @param how what was seen
      */
     SimulationFailure(String promise, String how) {

@@ -28,7 +28,7 @@ import org.slf4j.LoggerFactory;
  * acknowledgement of the one before.
  *
  * <p>A classic actor, alone in this project, since only its kind may delete events exactly up to a number of its choice
- * (docs/adr/0008). Outside it is typed. It stops when anything about the disk fails: what it promised is unknown then.
+ * (docs/internals/adr/0008). Outside it is typed. It stops when anything about the disk fails: what it promised is unknown then.
  */
 public class LogWriter extends AbstractPersistentActor {
 
