@@ -28,7 +28,7 @@ final class Repair {
     void revive() {
         scene.watchers().group().nodes().forEach(Repair::revive);
         scene.servers().forEach(server -> Scene.link(server).mend());
-        scene.struck().forEach(Repair::revive);
+        scene.struck().parallelStream().forEach(Repair::revive);
         others().forEach(server -> Scene.await(server + " is fenced", server::isSeenReadOnly));
         scene.watchers().group().awaitHealthy();
     }

@@ -33,7 +33,7 @@ final class Scene implements AutoCloseable {
     /** A replication account that requires TLS. */
     static final String TLS_ACCOUNT = "repl_tls";
 
-    private static final Duration POLL = Duration.ofMillis(100);
+    private static final Duration POLL = Duration.ofMillis(150);
     private static final GtidSet NOTHING = GtidSet.parse("");
 
     private final SandboxTopology servers;

@@ -21,7 +21,7 @@ import java.util.stream.IntStream;
  */
 public final class Soak {
 
-    private static final Duration BETWEEN_ROWS = Duration.ofMillis(20);
+    private static final Duration BETWEEN_ROWS = Duration.ofMillis(40);
     private static final Duration BETWEEN_MEASURED_ROWS = Duration.ofMillis(5);
 
     private Soak() {}
