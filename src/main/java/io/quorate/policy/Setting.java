@@ -19,7 +19,7 @@ import java.util.function.BiFunction;
 public enum Setting {
     RECOVER_PRIMARY(
             KindRule.OF_PRIMARIES,
-            "Whether a dead primary is replaced without being asked.",
+            "Fail over a dead primary automatically.",
             List.of("RecoverMasterClusterFilters"),
             Form.FLAG,
             (policy, cluster) -> cluster.isCoveredBy(policy.recovery().scope().primaries()),
@@ -27,7 +27,7 @@ public enum Setting {
 
     RECOVER_INTERMEDIATE(
             KindRule.OF_INTERMEDIATE_SOURCES,
-            "Whether replicas of a dead intermediate source get another one without being asked.",
+            "Repoint the replicas of a dead intermediate source automatically.",
             List.of("RecoverIntermediateMasterClusterFilters"),
             Form.FLAG,
             (policy, cluster) -> cluster.isCoveredBy(policy.recovery().scope().intermediateSources()),
@@ -36,7 +36,7 @@ public enum Setting {
 
     OPEN_READ_ONLY(
             "openReadOnlyPrimary",
-            "Whether a primary that is read-only is made writable.",
+            "Make a read-only primary writable.",
             List.of("RecoverNonWriteableMaster"),
             Form.FLAG,
             (policy, cluster) -> policy.recovery().others().opensPrimary(),
@@ -46,8 +46,8 @@ public enum Setting {
 
     SEMI_SYNC(
             "semiSync",
-            "Which replicas acknowledge: all that may, and nothing is repaired; enough of them, where a primary waits in"
-                    + " vain; exactly as many as it waits for.",
+            "Which replicas acknowledge commits. all: every eligible replica, with no recovery; enough:"
+                    + " enable more when the primary is blocked; exact: exactly as many as the primary waits for.",
             List.of("RecoverLockedSemiSyncMaster", "EnforceExactSemiSyncReplicas"),
             Form.word(SemiSyncRule.class),
             (policy, cluster) -> policy.recovery().others().moves().semiSync(),
@@ -66,7 +66,7 @@ public enum Setting {
 
     RECOVERY_BLOCK(
             "recoveryBlockSeconds",
-            "How long it is left alone after a recovery, unless somebody acknowledges that.",
+            "How long a recovery blocks the next one, unless it is acknowledged.",
             List.of("RecoveryPeriodBlockSeconds"),
             Form.SECONDS,
             (policy, cluster) -> policy.recovery().scope().recoveryBlock(),
@@ -74,7 +74,7 @@ public enum Setting {
 
     DETECTION_BLOCK(
             "detectionBlockMinutes",
-            "How long the same failure is not announced again.",
+            "How long repeated detections of the same failure are suppressed.",
             List.of("FailureDetectionPeriodBlockMinutes"),
             Form.MINUTES,
             (policy, cluster) -> policy.recovery().scope().detectionBlock(),
@@ -98,7 +98,7 @@ public enum Setting {
 
     LAG_LIMIT(
             "promotionLagLimitMinutes",
-            "Promote nobody who lags by this much or more; 0 for no limit. Needs ReplicationLagQuery.",
+            "Do not promote a replica with this much lag or more; 0 for no limit. Needs" + " ReplicationLagQuery.",
             List.of("FailMasterPromotionOnLagMinutes"),
             Form.MINUTES,
             (policy, cluster) -> policy.recovery().constraints().lagLimit().orElse(Duration.ZERO),
@@ -108,8 +108,8 @@ public enum Setting {
 
     RELAY_LOGS(
             "relayLogs",
-            "What to do while the best candidate has relay logs left to apply: wait for minutes, refuse, or wait for up to"
-                    + " a day.",
+            "What to do if the best candidate has unapplied relay logs: wait up to ten minutes, refuse, or"
+                    + " wait up to a day.",
             List.of("FailMasterPromotionIfSQLThreadNotUpToDate", "DelayMasterPromotionIfSQLThreadNotUpToDate"),
             Form.word(RelayLogs.class),
             (policy, cluster) -> policy.recovery().constraints().relayLogs(),
@@ -125,8 +125,8 @@ public enum Setting {
 
     REFUSE_KNOWN_LOSS(
             "refuseKnownLoss",
-            "Promote nobody rather than leave behind a transaction that is known to be lost by it; else the best one is"
-                    + " promoted, and what is missing is reported.",
+            "Refuse a failover that is known to lose transactions. Otherwise the best candidate is promoted"
+                    + " and the loss is reported.",
             List.of("FailMasterPromotionOnKnownLoss"),
             Form.FLAG,
             (policy, cluster) -> policy.recovery().constraints().refusesKnownLoss(),
@@ -156,7 +156,7 @@ public enum Setting {
 
     REPLACE_UNWRITABLE(
             "replaceUnwritablePrimary",
-            "Whether a primary that answers and cannot write is replaced; else it is reported.",
+            "Fail over a reachable primary that cannot write. Otherwise it is only reported.",
             List.of("ReplacePrimaryThatCannotWrite"),
             Form.FLAG,
             (policy, cluster) -> policy.analysis().replacesUnableToWrite(),
@@ -164,8 +164,8 @@ public enum Setting {
 
     REPLACE_REFUSING(
             "replaceRefusingPrimarySeconds",
-            "For how long a primary may refuse clients, having as many connections as it may have, before it is replaced; 0:"
-                    + " it is only reported.",
+            "How long a primary may refuse clients at its connection limit before it is failed over; 0 only"
+                    + " reports it.",
             List.of("ReplacePrimaryRefusingClientsSeconds"),
             Form.SECONDS,
             (policy, cluster) -> policy.analysis().refusalPatience(),
@@ -173,8 +173,7 @@ public enum Setting {
 
     RECONNECT_STUCK(
             "reconnectStuckReplicas",
-            "Whether a replica that receives nothing, though its source writes, is made to connect anew; else it is"
-                    + " reported.",
+            "Reconnect a replica that receives nothing while its source writes. Otherwise it is only" + " reported.",
             List.of("ReconnectStuckReplicas"),
             Form.FLAG,
             (policy, cluster) -> policy.recovery().others().reconnectsStuck(),
@@ -192,7 +191,7 @@ public enum Setting {
 
     CONFIRMATION_ATTEMPTS(
             "confirmationAttempts",
-            "How many probes or pulses in a row must have failed before a failure is repaired.",
+            "How many consecutive probes or pings must fail before a recovery starts.",
             List.of("FailureConfirmationAttempts"),
             Form.COUNT,
             (policy, cluster) -> policy.analysis().confirmation().attempts(),
@@ -200,7 +199,7 @@ public enum Setting {
 
     CONFIRMATION_WINDOW(
             "confirmationSeconds",
-            "How long a failure must have lasted before it is repaired.",
+            "How long a failure must last before a recovery starts.",
             List.of("FailureConfirmationSeconds"),
             Form.SECONDS,
             (policy, cluster) -> policy.analysis().confirmation().window(),
@@ -208,7 +207,7 @@ public enum Setting {
 
     CONFIRMATION_REPLICAS(
             "confirmationReplicas",
-            "How many replicas must have lost their connection to a server before its failure is repaired.",
+            "How many replicas must lose their connection to a server before a recovery starts.",
             List.of("FailureConfirmationReplicas"),
             Form.COUNT,
             (policy, cluster) -> policy.analysis().confirmation().witnesses(),
@@ -216,7 +215,7 @@ public enum Setting {
 
     STALL(
             "stallSeconds",
-            "How long a silent primary that may still acknowledge commits is waited for before it is replaced.",
+            "How long to wait before failing over a hung primary that may still acknowledge commits.",
             List.of("PrimaryStallSeconds"),
             Form.SECONDS,
             (policy, cluster) -> policy.analysis().confirmation().stall(),
@@ -224,7 +223,7 @@ public enum Setting {
 
     ON_RETURN(
             "onReturn",
-            "What becomes of servers that a recovery left behind and that come back.",
+            "Whether and how an old primary or a lost replica rejoins automatically when it returns.",
             List.of("AutomaticRejoin"),
             Form.word(OnReturn.class),
             (policy, cluster) -> policy.recovery().lost().onReturn(),
@@ -233,7 +232,7 @@ public enum Setting {
 
     HOOK_SET(
             "hookSet",
-            "Which hooks run around its recoveries; empty for those that stand in the configuration by themselves.",
+            "The hooks for this cluster; empty for the top-level hooks.",
             List.of("HookSets"),
             Form.NAME,
             (policy, cluster) -> policy.hookSet(),
@@ -241,7 +240,7 @@ public enum Setting {
 
     CREDENTIAL_SET(
             "credentialSet",
-            "Which account its servers are asked with; where one of them refuses it, that of all other clusters.",
+            "The account for this cluster's servers. If a server rejects it, MySQLTopologyUser is used.",
             List.of("CredentialSets"),
             Form.NAME,
             (policy, cluster) -> policy.credentialSet(),

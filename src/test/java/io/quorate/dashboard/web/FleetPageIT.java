@@ -102,7 +102,7 @@ class FleetPageIT {
                         "db2:3306 would take over from db1:3306"));
         browser.click(".readiness-toggle");
         eventually(() -> assertThat(browser.texts(".gate.fail .gate-question"))
-                .containsExactly("Is it certain?", "Does a filter cover the cluster?"));
+                .containsExactly("Is the failure confirmed?", "Does a filter cover the cluster?"));
         assertThat(browser.text(".gate.fail:nth-child(7) code"))
                 .startsWith("quorate-client policy pay1:3306 set recoverPrimary=true");
         assertThat(browser.texts(".gate.pass .gate-question")).contains("Are automatic recoveries allowed at all?");

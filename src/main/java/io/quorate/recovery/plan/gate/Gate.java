@@ -8,58 +8,55 @@ import java.util.Locale;
  */
 public enum Gate {
     KIND(
-            "Is this a failure that is repaired?",
-            "Some diagnoses are only announced, since no automatic repair would be safe or of use: above all when the"
-                    + " server answers somebody, or when nothing at all answers this node."),
+            "Does this diagnosis have a recovery?",
+            "Some diagnoses are only reported, because no automatic recovery would be safe or useful: for"
+                    + " example, when replicas still reach the server, or when this node reaches no server at all."),
     EVIDENCE(
-            "Is it certain?",
-            "One missed answer is no death. A recovery waits for witnesses: replicas that lost the server themselves, after"
-                    + " the failure began. A replica that somebody stopped, or one that is still connected, is none."),
+            "Is the failure confirmed?",
+            "A failed probe is not enough. Replicas must have lost their own connection to the server since"
+                    + " the failure began. A replica that is stopped or still connected does not count."),
     IGNORED_HOST(
-            "May automation touch this host?",
-            "A host that one of these expressions finds is left alone, whatever happens to it."),
+            "Is the host eligible for automatic recovery?",
+            "A host that matches an ignore filter is never recovered automatically."),
     RUNNING_RECOVERY(
-            "Is no other recovery at work in the cluster?",
-            "Two at a time would undo each other's work. The next one begins by itself when the first has ended, if it is"
-                    + " still needed."),
+            "Is the cluster free of running recoveries?",
+            "Concurrent recoveries would conflict. The next one starts automatically when the first has"
+                    + " ended, if it is still needed."),
     KIND_SWITCH(
-            "Is this kind of repair switched on, and is there anything to turn?",
-            "Opening a read-only primary and balancing semi-synchronous replicas are done only where they are wanted, and"
-                    + " only if that would change something."),
+            "Is this recovery type enabled, and would it change a setting?",
+            "Making a read-only primary writable and adjusting semi-sync replicas must be enabled"
+                    + " explicitly, and run only if a setting would change."),
     GLOBAL_SWITCH(
             "Are automatic recoveries allowed at all?",
-            "Somebody switched them off for all clusters. The switch holds on every node and outlives restarts."),
+            "An operator can disable recoveries for all clusters. The setting applies to every node and"
+                    + " survives restarts."),
     CLUSTER_FILTER(
             "Does a filter cover the cluster?",
-            "Nothing is recovered by itself that no entry names. An empty list names nothing."),
+            "Automatic recovery needs a matching filter entry or a cluster policy that enables it. An empty"
+                    + " list matches nothing."),
     DOWNTIME(
-            "Is it free of downtimes?",
-            "Somebody asked for it, or for its whole cluster, to be left alone until then. A server"
-                    + " that was lost in a recovery gets a long downtime;"
-                    + " end it when the server is back in use."),
-    MAINTENANCE("Does nobody work on the server?", "A server in maintenance is neither judged nor repaired."),
+            "Are the server and its cluster out of downtime?",
+            "A downtime suppresses automatic recovery. A server that was lost in a recovery gets a long"
+                    + " downtime; end it if it remains after the server is back in use."),
+    MAINTENANCE("Is the server out of maintenance?", "A server in maintenance is neither diagnosed nor recovered."),
     REPLACED(
-            "Is it still the primary?",
-            "A replaced primary is fenced: it is neither made writable nor failed over a second time."),
+            "Is the server still the primary?",
+            "A replaced primary is fenced: no automatic recovery makes it writable or fails it over again."),
     EARLIER_RECOVERY(
-            "Is the time after the last recovery over?",
-            "After a recovery the cluster is left alone for a while, so that a fault which strikes one server after another"
-                    + " does not take them all. Look at what happened, then acknowledge it."),
-    LEADER(
-            "Does a node lead?",
-            "Only the node that leads repairs anything, and none does without the consent of a majority of the nodes."),
+            "Has the last recovery's block period ended?",
+            "The block period keeps a recurring fault from causing one failover after another. Review the"
+                    + " last recovery, then acknowledge it."),
+    LEADER("Is there a Raft leader?", "Only the leader runs recoveries, and it needs a majority of the nodes."),
     SUCCESSOR(
-            "Can anybody take its place?",
-            "Each replica is asked whether it may and can take over. The promotion rules, the data-center and region rules,"
-                    + " the limits on lag and the hosts that are never promoted belong here; all that speaks against a"
-                    + " replica stands beside its name."),
+            "Is there an eligible successor?",
+            "Each replica is checked against the promotion rules, the data center and region constraints,"
+                    + " the lag limits, the ignored hosts and its replication filters. The message lists why each was"
+                    + " excluded."),
     PRIVILEGES(
-            "May the nodes' account do what is needed?",
-            "Stopping and moving replicas and opening a server need privileges. Every probe of a replica reads"
-                    + " them; those that come by way of a role are taken for sufficient."),
-    HOOKS(
-            "Can the hooks run?",
-            "A hook before a failover that fails vetoes it, and so does one that cannot be started.");
+            "Does the topology account have the required privileges?",
+            "Stopping and repointing replicas and making a server writable need privileges. Every probe of"
+                    + " a replica reads the grants; privileges granted through a role are assumed to be sufficient."),
+    HOOKS("Can the hooks run?", "A pre-failover hook that fails or cannot be started vetoes the failover.");
 
     private final String question;
     private final String meaning;
