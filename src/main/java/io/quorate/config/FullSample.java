@@ -17,11 +17,11 @@ public final class FullSample {
     private static final JsonMapper JSON = JsonMapper.builder().build();
     private static final int WIDTH = 110;
     private static final String HEAD = """
-            // Every key with its default. Do not start from this file but from one of the small ones beside it,
-            // and copy from here what you need. docs/reference/configuration.md has the same as a table.
+            // Every key with its default. Start from one of the smaller samples in this directory and copy
+            // the keys you need. See also docs/reference/configuration.md.
             //
-            // In every text, ${NAME} or ${env:NAME:-default} is replaced by a variable of the environment, and
-            // ${file:/path} by the content of a file. Comments and a comma before a closing bracket are allowed.
+            // In any string, ${NAME} and ${env:NAME:-default} expand to an environment variable, and
+            // ${file:/path} to the content of a file. Comments and trailing commas are allowed.
             {
             """;
 
@@ -49,16 +49,16 @@ public final class FullSample {
     }
 
     private static String explanation(Key key) {
-        String text = key.description().replace("](", "](../docs/");
+        String text = key.description().replace("](", "](../docs/reference/").replace("reference/../", "");
         if (key.status() instanceof Status.NotYet) {
             text += " Not implemented yet.";
         }
-        return key.reload() == Reload.RESTART ? text + " Changed by a restart." : text;
+        return key.reload() == Reload.RESTART ? text + " Requires a restart." : text;
     }
 
     private static void appendComment(StringBuilder text, Key key) {
         String reason = key.status() instanceof Status.NoMeaning meaningless
-                ? "Without effect. " + meaningless.why()
+                ? "No effect. " + meaningless.why()
                 : key.description();
         wrapped("(" + key.name() + ") " + reason)
                 .forEach(line -> text.append("  // ").append(line).append('\n'));

@@ -22,7 +22,7 @@ public final class ReferenceTable {
 
     private static String area(Area area) {
         return "### " + area.title() + "\n\n"
-                + "| Key | Type | Default | Works | Change | From | Meaning |\n"
+                + "| Key | Type | Default | Supported | Change | Origin | Description |\n"
                 + "| --- | --- | --- | --- | --- | --- | --- |\n"
                 + area.keys().stream().map(ReferenceTable::row).collect(Collectors.joining());
     }

@@ -16,18 +16,18 @@ public final class Catalogue {
 
     private static final List<Area> AREAS = List.of(
             new Area("Process, web, logging, audit", ProcessKeys.KEYS),
-            new Area("Own database", BackendKeys.KEYS),
+            new Area("Backend database", BackendKeys.KEYS),
             new Area("Access to the MySQL servers", TopologyKeys.KEYS),
             new Area("Discovery and names", DiscoveryKeys.KEYS),
             new Area("Classification and health of servers", ClassificationKeys.KEYS),
             new Area("Failure detection and recovery", RecoveryKeys.KEYS),
             new Area("Hooks", HookKeys.KEYS),
-            new Area("Several nodes", RaftKeys.KEYS),
-            new Area("Who may do what over HTTP", HttpSecurityKeys.KEYS),
+            new Area("Raft", RaftKeys.KEYS),
+            new Area("HTTP security", HttpSecurityKeys.KEYS),
             new Area("Key-value stores and proxies", PublishingKeys.KEYS),
             new Area("Pseudo-GTID", PseudoGtidKeys.KEYS),
             new Area("Agents on the database hosts", AgentKeys.KEYS),
-            new Area("Other names", OldNames.KEYS),
+            new Area("Aliases", OldNames.KEYS),
             new Area("Accepted without effect", RetiredKeys.KEYS));
 
     private static final Map<String, Key> BY_NAME = byName();

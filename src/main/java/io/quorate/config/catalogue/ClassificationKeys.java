@@ -20,13 +20,13 @@ final class ClassificationKeys {
                             + " Replaces the lag that the server reports."),
             mapping("ClusterNameToAlias")
                     .restart()
-                    .says("Regular expression on the name of a cluster → its alias. The first that matches counts."),
+                    .says("Maps regular expressions on the cluster name to aliases. The first match applies."),
             text("DetectClusterAliasQuery")
                     .restart()
                     .says("Query on the primary that returns the alias of its cluster."),
             text("DetectClusterDomainQuery")
                     .restart()
-                    .says("Query on the primary that returns the domain name under which clients find it."),
+                    .says("Query on the primary that returns the domain name that clients connect to."),
             text("DetectInstanceAliasQuery").restart().says("Query that returns the alias of the server itself."),
             text("DetectPromotionRuleQuery")
                     .restart()
@@ -41,32 +41,32 @@ final class ClassificationKeys {
             pattern("PhysicalEnvironmentPattern")
                     .restart()
                     .says("Regular expression on the host name; its first group is the environment."),
-            text("DetectDataCenterQuery").restart().says("Query that returns the data center; wins over the pattern."),
-            text("DetectRegionQuery").restart().says("Query that returns the region; wins over the pattern."),
+            text("DetectDataCenterQuery").restart().says("Query that returns the data center; overrides the pattern."),
+            text("DetectRegionQuery").restart().says("Query that returns the region; overrides the pattern."),
             text("DetectPhysicalEnvironmentQuery")
                     .restart()
-                    .says("Query that returns the environment; wins over the pattern."),
+                    .says("Query that returns the environment; overrides the pattern."),
             text("DetectSemiSyncEnforcedQuery")
                     .restart()
-                    .says("Query that returns the semi-sync priority of the server: 0 = asynchronous, higher = sooner"
-                            + " chosen to acknowledge."),
+                    .says("Query that returns the server's semi-sync priority; 0 = asynchronous, higher values"
+                            + " are preferred."),
             flag("SupportFuzzyPoolHostnames", true)
                     .restart()
-                    .says("Members of a pool may be named by a short name if only one server has it."),
+                    .says("Accept unambiguous short host names for pool members."),
             count("InstancePoolExpiryMinutes", 60).restart().says("How long a submitted pool is valid."),
             hostPatterns("OSCIgnoreHostnameFilters")
                     .restart()
-                    .says("Replicas not proposed for watching the lag of online schema changes."),
+                    .says("Replicas never suggested as control replicas for online schema changes."),
             flag("VerifyReplicationFilters", false)
                     .says("Refuse to move a replica without filters below a server that has some."),
             flag("LowerReplicaVersionAllowed", false)
                     .from(Origin.PERCONA)
                     .says("Let a replica follow a source of a newer major version; dry runs warn of it."),
             integer("ReasonableReplicationLagSeconds", 10)
-                    .says("Lag beyond this, apart from a configured delay, is a problem."),
+                    .says("Lag above this, excluding any configured delay, is reported as a problem."),
             integer("ReasonableMaintenanceReplicationLagSeconds", 20)
-                    .says(
-                            "Replicas that lag more are not moved by hand, and a planned switch waits this long for one."));
+                    .says("Maximum lag of a replica for a manual move. Also how long a planned takeover waits"
+                            + " for a lagging replica."));
 
     private ClassificationKeys() {}
 }

@@ -20,14 +20,16 @@ final class DiscoveryKeys {
             count("InstancePollSeconds", 5)
                     .atLeast(1)
                     .restart()
-                    .says("Interval of full probes of each server. Deaths are noticed sooner, by the pulse."),
+                    .says("Interval of full probes of each server. Pings (`PulseMilliseconds`) detect failed"
+                            + " sources sooner."),
             count("ReasonableInstanceCheckSeconds", 1)
-                    .says("A probe still unanswered after `InstancePollSeconds` and this makes the last one stale."),
+                    .says("The last probe result becomes stale when a probe has run for `InstancePollSeconds`"
+                            + " plus this time."),
             count("StuckReplicaSeconds", 90)
                     .from(Origin.QUORATE)
-                    .says("A replica is stuck when its threads run and it has not moved for so long though there is"
-                            + " something to do; 0 = never. The default is more than `replica_net_timeout`, after which"
-                            + " replicas find a lost connection themselves."),
+                    .says("Report `StuckReplica` when a running replica with pending work makes no progress for"
+                            + " this long; 0 = off. The default exceeds `replica_net_timeout`, after which a replica"
+                            + " reconnects automatically."),
             count("DiscoveryMaxConcurrency", 300)
                     .atLeast(1)
                     .restart()
@@ -35,27 +37,27 @@ final class DiscoveryKeys {
             count("DiscoveryQueueCapacity", 100_000)
                     .restart()
                     .noMeaning("Each server has its own rhythm; there is no common queue to be filled.")
-                    .says("Servers that could wait for a probe."),
+                    .says("Capacity of the discovery queue."),
             integer("DiscoveryQueueMaxStatisticsSize", 120)
                     .noMeaning("See `DiscoveryQueueCapacity`.")
-                    .says("Samples kept of that queue, one each second."),
+                    .says("Number of per-second samples of the discovery queue."),
             count("DiscoveryCollectionRetentionSeconds", 120)
                     .restart()
                     .atLeast(1)
-                    .says("How long the figures of single probes are kept for the discovery metrics."),
+                    .says("Retention of per-probe discovery metrics."),
             texts("DiscoverySeeds")
                     .restart()
-                    .says("Servers to begin with, `host:port`. The rest of each topology is found from one of them."),
+                    .says("Servers to discover at start-up, `host:port`. One per topology is enough."),
             flag("DiscoverByShowSlaveHosts", false)
                     .restart()
-                    .says("Find replicas by `SHOW REPLICAS`, which tells their ports but needs `report_host` on them."
-                            + " Otherwise, and where it yields nothing, by the process list."),
-            hostPatterns("DiscoveryIgnoreReplicaHostnameFilters").says("Replicas that are not followed."),
-            hostPatterns("DiscoveryIgnoreMasterHostnameFilters").says("Sources that are not followed."),
+                    .says("Find replicas with `SHOW REPLICAS`, which gives their ports but requires"
+                            + " `report_host`. The process list is used if this is off or the result is empty."),
+            hostPatterns("DiscoveryIgnoreReplicaHostnameFilters").says("Replicas that discovery skips."),
+            hostPatterns("DiscoveryIgnoreMasterHostnameFilters").says("Sources that discovery skips."),
             hostPatterns("DiscoveryIgnoreHostnameFilters").says("Servers that are never probed."),
             patterns("DiscoveryIgnoreReplicationUsernameFilters")
                     .from(Origin.PERCONA)
-                    .says("Replicas that are not watched because of the account they replicate with."),
+                    .says("Replicas whose replication user matches are not monitored."),
             flag("EnableDiscoveryFiltersLogs", true)
                     .from(Origin.PERCONA)
                     .notYet()
@@ -65,27 +67,28 @@ final class DiscoveryKeys {
                     .atLeast(1)
                     .from(Origin.PERCONA)
                     .notYet()
-                    .says("A server that does not answer is asked less and less often: each wait is this much longer."),
+                    .says("Backoff factor for probes of an unreachable server."),
             count("DeadInstancePollSecondsMax", 300)
                     .in(ChronoUnit.SECONDS)
                     .from(Origin.PERCONA)
                     .notYet()
-                    .says("Longest such wait. Not below `InstancePollSeconds`; follows it when not given."),
+                    .says("Maximum backoff interval, at least `InstancePollSeconds`. If unset, it is raised to"
+                            + " match."),
             count("DeadInstanceDiscoveryMaxConcurrency", 0)
                     .from(Origin.PERCONA)
                     .restart()
                     .noMeaning("Servers that do not answer never hold up the others.")
                     .notYet()
-                    .says("Probes of silent servers that could run at the same time."),
+                    .says("Maximum concurrent probes of unreachable servers."),
             flag("DeadInstanceDiscoveryLogsEnabled", false)
                     .from(Origin.PERCONA)
                     .notYet()
-                    .says("Log when a server falls silent, is asked again, comes back."),
+                    .says("Log when a server becomes unreachable, is retried or returns."),
             word("HostnameResolveMethod", "default", "", "none", "default", "cname", "ip", "addr")
                     .restart()
                     .otherwise("default")
-                    .says("How the name of a server is brought to one form: `none` and `default` keep it, `cname`"
-                            + " follows the alias, `ip` resolves it, `addr` looks the address up backwards."),
+                    .says("How host names are normalized: `none` and `default` keep the name, `cname` follows a"
+                            + " CNAME, `ip` resolves it to an address, `addr` uses reverse DNS."),
             word(
                             "MySQLHostnameResolveMethod",
                             "@@hostname",
@@ -98,21 +101,20 @@ final class DiscoveryKeys {
                             "@@report_host")
                     .restart()
                     .otherwise("none")
-                    .says("Which name a server gives itself: its variable `hostname` or `report_host`, or `none`:"
-                            + " the name it was reached by."),
+                    .says("Variable that gives a server's name: `hostname` or `report_host`. `none` = the name"
+                            + " used to connect."),
             flag("SkipBinlogServerUnresolveCheck", true)
                     .notYet()
                     .says("Do not check the stored names of binlog servers again."),
             integer("ExpiryHostnameResolvesMinutes", 60)
                     .restart()
-                    .says("How long a resolved name is remembered; at least 1."),
+                    .says("How long a resolved name is cached; at least 1."),
             pattern("RejectHostnameResolvePattern")
                     .restart()
-                    .says("Resolved names that must not be used; the old one is kept."),
+                    .says("Resolved names that match are discarded, and the previous name is kept."),
             count("SnapshotTopologiesIntervalHours", 0)
                     .restart()
-                    .says("Interval at which all topologies are recorded, to be drawn again with `topology/…?at=`; 0 ="
-                            + " never."));
+                    .says("Interval of topology snapshots, which `topology/…?at=` displays; 0 = off."));
 
     private DiscoveryKeys() {}
 }

@@ -167,13 +167,13 @@ final class Draft {
 
     Key oldNameOf(String target) {
         status = new Status.OldName(target);
-        return says("Other name of `" + target + "`.");
+        return says("Alias of `" + target + "`.");
     }
 
     /** As {@link #oldNameOf}, with something to add. */
     Key oldNameOf(String target, String remark) {
         status = new Status.OldName(target);
-        return says("Other name of `" + target + "`. " + remark);
+        return says("Alias of `" + target + "`. " + remark);
     }
 
     Key says(String description) {

@@ -11,38 +11,39 @@ import java.util.List;
 final class HookKeys {
 
     static final List<Key> KEYS = List.of(
-            text("ProcessesShellCommand", "bash").says("The shell that runs the commands."),
+            text("ProcessesShellCommand", "bash").says("Shell that runs hook commands."),
             count("HookTimeoutSeconds", 60)
                     .atLeast(1)
                     .from(Origin.QUORATE)
-                    .says(
-                            "A command still running, or a webhook not answered, after this time counts as failed, unless the"
-                                    + " hook has a time of its own ([forms](recovery/hooks.md#objects))."),
+                    .says("Default timeout of a command or webhook. Each [hook](../recovery/hooks.md#objects)"
+                            + " can set its own."),
             commands("OnFailureDetectionProcesses")
-                    .says(
-                            "When a failure is found, before a recovery is decided on. A failing one stops the recovery."),
+                    .says("Run when a failure is detected, before the decision to recover. A failed hook aborts"
+                            + " the recovery."),
             commands("PreGracefulTakeoverProcesses")
-                    .says("Before a planned switch makes the old primary read-only. A failing one stops the switch."),
-            commands("PreFailoverProcesses").says("Before any recovery. A failing one stops the recovery."),
+                    .says("Run before a planned takeover sets the primary read-only. A failed hook aborts the"
+                            + " takeover."),
+            commands("PreFailoverProcesses").says("Run before any recovery. A failed hook aborts the recovery."),
             commands("FencingProcesses")
                     .from(Origin.QUORATE)
-                    .says("Makes sure that a dead primary takes no writes any more, before another server does: power"
-                            + " off, network, proxy. A failing one stops the recovery."),
-            commands("PostMasterFailoverProcesses").says("After a primary was replaced."),
+                    .says("Run before the successor becomes writable, to fence the old primary by power,"
+                            + " network or proxy. A failed hook aborts the recovery."),
+            commands("PostMasterFailoverProcesses").says("Run after a primary is replaced."),
             commands("PostIntermediateMasterFailoverProcesses")
-                    .says("After an intermediate source or a member of a group was replaced."),
-            commands("PostFailoverProcesses").says("After every recovery that succeeded, behind the two above."),
-            commands("PostUnsuccessfulFailoverProcesses").says("After a recovery that found no successor."),
-            commands("PostGracefulTakeoverProcesses").says("At the end of a planned switch."),
+                    .says("Run after an intermediate source or Group Replication member is replaced."),
+            commands("PostFailoverProcesses")
+                    .says("Run after every recovery that ends with a successor, following the two lists above."),
+            commands("PostUnsuccessfulFailoverProcesses").says("Run after a recovery that ends without a successor."),
+            commands("PostGracefulTakeoverProcesses").says("Run at the end of a planned takeover."),
             hookSets("HookSets")
                     .from(Origin.QUORATE)
-                    .says(
-                            "Named sets of the lists above, of which the [policy](policies.md) of a cluster chooses one; a"
-                                    + " list that a set leaves out is the one that stands outside of it."),
+                    .says("Named sets of the lists above, selected by a cluster's"
+                            + " [policy](../recovery/policies.md). A list that a set omits defaults to the top-level"
+                            + " list."),
             commands("PostTakeMasterProcesses")
-                    .says(
-                            "After a server took the place of another, by a recovery, a planned switch or `take-master`; gets"
-                                    + " the promoted and the demoted server as arguments, no placeholders."));
+                    .says("Run after one server replaces another in a recovery, planned takeover or"
+                            + " `take-master`. Receives the promoted and the demoted server as arguments;"
+                            + " placeholders are not expanded."));
 
     private HookKeys() {}
 }

@@ -16,7 +16,7 @@ final class OldNames {
     static final List<Key> KEYS = List.of(
             text("SlaveLagQuery").oldNameOf("ReplicationLagQuery"),
             integer("RecoveryPeriodBlockMinutes", 60)
-                    .oldNameOf("RecoveryPeriodBlockSeconds", "Counts when the other is absent or 0."),
+                    .oldNameOf("RecoveryPeriodBlockSeconds", "Applies when that key is absent or 0."),
             flag("DetachLostSlavesAfterMasterFailover", true).oldNameOf("DetachLostReplicasAfterMasterFailover"),
             flag("MasterFailoverDetachSlaveMasterHost", false).oldNameOf("MasterFailoverDetachReplicaMasterHost"),
             count("PostponeSlaveRecoveryOnLagMinutes", 0).oldNameOf("PostponeReplicaRecoveryOnLagMinutes"),

@@ -20,22 +20,22 @@ final class ProcessKeys {
                     .says("Also send log lines of level INFO and above to the local syslog."),
             text("ListenAddress", ":3000")
                     .restart()
-                    .says("TCP address of the web page and the API, `[host]:port`; without a host, all addresses."),
+                    .says("Listen address of the web UI and API, `[host]:port`; no host = all addresses."),
             text("ListenSocket")
                     .restart()
-                    .says("Unix socket to listen on instead of TCP. TLS is off on a socket. Not for nodes of a group,"
-                            + " which must reach each other."),
+                    .says("Unix socket to listen on instead of TCP, without TLS. Members of a Raft cluster need"
+                            + " TCP."),
             text("URLPrefix")
                     .restart()
-                    .says("Path under which page and API live, such as `/orchestrator`, behind a shared proxy."),
+                    .says("Path prefix of the web UI and API behind a shared proxy, such as `/orchestrator`."),
             text("StatusEndpoint", "/api/status")
                     .restart()
-                    .says(
-                            "A further path of the status check, taken as it stands, without `URLPrefix`; `/api/status` stays."),
-            text("WebMessage").notYet().says("Text shown in a box on top of each page."),
+                    .says("Additional path of the status check; `URLPrefix` is not added. `/api/status` stays"
+                            + " available."),
+            text("WebMessage").notYet().says("Banner text for the web UI."),
             text("RemoveTextFromHostnameDisplay")
                     .notYet()
-                    .says("Text cut out of host names on the page, such as a common domain. Display only."),
+                    .says("Text that the web UI omits from host names, such as a common domain."),
             hostPatterns("ProblemIgnoreHostnameFilters").says("Servers that are never listed as problems."),
             text("AuditLogFile")
                     .restart()
@@ -45,31 +45,28 @@ final class ProcessKeys {
                     .says("Send audit records to the local syslog, through the program `logger`."),
             flag("AuditToBackendDB", true)
                     .restart()
-                    .says("Keep audit records where all nodes have them, for the audit page and `audit/…`; the old"
-                            + " default was `false`."),
+                    .says("Store audit records in the replicated state, for the audit API. Off by default in"
+                            + " orchestrator."),
             count("AuditPurgeDays", 7)
                     .says("Age at which audit records, detections and finished recoveries are deleted."),
-            text("GraphiteAddr")
-                    .restart()
-                    .notYet()
-                    .says("`host:port` of a Graphite listener (plain text protocol); empty = no figures are sent."),
+            text("GraphiteAddr").restart().notYet().says("`host:port` of a Graphite plaintext listener; empty = off."),
             text("GraphitePath")
                     .restart()
                     .notYet()
-                    .says("Prefix of each figure sent to Graphite; `{hostname}` becomes the name of this node."),
+                    .says("Prefix of Graphite metric names; `{hostname}` expands to this node's name."),
             flag("GraphiteConvertHostnameDotsToUnderscores", true)
                     .restart()
                     .notYet()
-                    .says("Write that host name with `_` for each dot, so that it stays one element of the path."),
+                    .says("Replace dots in `{hostname}` with `_`, so that it stays one path element."),
             integer("GraphitePollSeconds", 60)
                     .restart()
                     .notYet()
-                    .says("Interval of sending; 0 or less = off. The old programs always used 60 s."),
+                    .says("Interval of the Graphite export; 0 or less = off. Always 60 s in orchestrator."),
             word("PrependMessagesWithOrcIdentity", "", "", "none", "FQDN", "hostname", "custom")
                     .otherwise("none")
                     .from(Origin.PERCONA)
                     .restart()
-                    .says("Which name of the node stands before each API message."),
+                    .says("Node name to put before each API message."),
             text("CustomOrcIdentity")
                     .from(Origin.PERCONA)
                     .restart()
@@ -78,7 +75,7 @@ final class ProcessKeys {
                     .from(Origin.PROXYSQL)
                     .restart()
                     .notYet()
-                    .says("Serve figures for Prometheus at `/metrics`."));
+                    .says("Serve Prometheus metrics at `/metrics`."));
 
     private ProcessKeys() {}
 }

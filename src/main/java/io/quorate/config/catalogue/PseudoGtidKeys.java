@@ -13,15 +13,17 @@ final class PseudoGtidKeys {
     static final List<Key> KEYS = List.of(
             flag("AutoPseudoGTID", false)
                     .restart()
-                    .says("Write markers on the writable primary of each cluster with a replica that goes by file and"
-                            + " position, and set the four keys below accordingly."),
-            text("PseudoGTIDPattern").says("What a marker looks like; empty = no markers."),
-            flag("PseudoGTIDPatternIsFixedSubstring", false).says("That is plain text and not a regular expression."),
-            text("PseudoGTIDMonotonicHint").says("Text in a marker which tells that markers ascend."),
-            text("DetectPseudoGTIDQuery").restart().says("Query that returns 1 where markers are being written."),
+                    .says("Inject Pseudo-GTID entries on the writable primary of each cluster that has a"
+                            + " position-based replica. Also sets the four keys below."),
+            text("PseudoGTIDPattern").says("Regular expression that matches a Pseudo-GTID entry; empty = off."),
+            flag("PseudoGTIDPatternIsFixedSubstring", false).says("Treat `PseudoGTIDPattern` as a literal substring."),
+            text("PseudoGTIDMonotonicHint").says("Substring that marks Pseudo-GTID entries as ascending."),
+            text("DetectPseudoGTIDQuery")
+                    .restart()
+                    .says("Query that returns 1 if Pseudo-GTID entries are being injected."),
             count("BinlogEventsChunkSize", 10_000).atLeast(1).says("Events read from a binary log at a time."),
             texts("SkipBinlogEventsContaining")
-                    .says("Events with one of these texts are passed over when logs are compared."));
+                    .says("Events that contain any of these strings are skipped when logs are matched."));
 
     private PseudoGtidKeys() {}
 }

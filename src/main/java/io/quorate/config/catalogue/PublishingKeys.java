@@ -16,56 +16,56 @@ final class PublishingKeys {
     static final List<Key> KEYS = List.of(
             text("KVClusterMasterPrefix", "mysql/master")
                     .restart()
-                    .says("Prefix of the entries that name the primary of each cluster."),
+                    .says("Prefix of the keys that name each cluster's primary."),
             text("ConsulAddress")
                     .restart()
-                    .says("`host:port` of a Consul agent; empty = none ([stores](recovery/key-value-stores.md))."),
+                    .says("`host:port` of a Consul agent for [service"
+                            + " discovery](../recovery/service-discovery.md); empty = off."),
             word("ConsulScheme", "http", "http", "https")
                     .restart()
-                    .says("Protocol of that agent. With `https` its certificate is verified."),
-            secret("ConsulAclToken").restart().says("Access token for it."),
+                    .says("Protocol of the Consul agent. With `https` its certificate is verified."),
+            secret("ConsulAclToken").restart().says("Consul ACL token."),
             text("ConsulCAFile")
                     .from(Origin.QUORATE)
                     .restart()
-                    .says("PEM file: authorities of its certificate; empty = those of the JDK."),
+                    .says("CA certificates that verify Consul (PEM); empty = the JDK's trust store."),
             flag("ConsulSkipVerify", false)
                     .from(Origin.QUORATE)
                     .restart()
-                    .says("Accept any certificate of it, as the old program did."),
+                    .says("Do not verify Consul's certificate, as in orchestrator."),
             flag("ConsulCrossDataCenterDistribution", false)
                     .restart()
                     .says("Write the primaries to all data centers that Consul knows."),
             word("ConsulKVStoreProvider", "consul", "consul", "consul-txn", "consul_txn")
                     .otherwise("consul")
                     .restart()
-                    .says("Either way the entries of a cluster are written in one transaction: nothing else keeps an"
-                            + " outdated node out."),
+                    .says("All values behave alike: a cluster's keys are written in one transaction, which is"
+                            + " needed to reject a stale node's write."),
             integer("ConsulMaxKVsPerTransaction", 5)
                     .restart()
-                    .says(
-                            "Entries per transaction, 5 to 64. Changes nothing: each cluster has a transaction of its own, of"
-                                    + " six entries at most."),
+                    .says("Keys per transaction, 5 to 64. Has no effect: each cluster uses one transaction of"
+                            + " at most six keys."),
             text("ZkAddress").restart().says("ZooKeeper servers, `host[:port],…`; empty = none."),
             text("EtcdAddress")
                     .from(Origin.QUORATE)
                     .restart()
-                    .says("Members of an etcd (version 3.4 or later), `http[s]://host[:port],…`; empty = none."),
-            text("EtcdUser").from(Origin.QUORATE).restart().says("The account on it; empty = none is needed."),
-            secret("EtcdPassword").from(Origin.QUORATE).restart().says("Its password."),
+                    .says("Endpoints of etcd 3.4 or later, `http[s]://host[:port],…`; empty = off."),
+            text("EtcdUser").from(Origin.QUORATE).restart().says("User for etcd; empty = no authentication."),
+            secret("EtcdPassword").from(Origin.QUORATE).restart().says("Password of `EtcdUser`."),
             text("EtcdCAFile")
                     .from(Origin.QUORATE)
                     .restart()
-                    .says("PEM file: authorities of its certificates; empty = those of the JDK."),
-            text("EtcdCertFile").from(Origin.QUORATE).restart().says("PEM file: the certificate shown to it, if any."),
-            text("EtcdKeyFile").from(Origin.QUORATE).restart().says("PEM file: the key of that certificate, PKCS #8."),
+                    .says("CA certificates that verify etcd (PEM); empty = the JDK's trust store."),
+            text("EtcdCertFile").from(Origin.QUORATE).restart().says("Optional client certificate for etcd (PEM)."),
+            text("EtcdKeyFile").from(Origin.QUORATE).restart().says("Client private key for etcd (PEM, PKCS #8)."),
             text("ProxySQLAdminAddress")
                     .from(Origin.PROXYSQL)
                     .notYet("ProxySQL is not told of a new primary")
                     .says("Host of the ProxySQL administration interface; empty = none."),
-            port("ProxySQLAdminPort", 6032).from(Origin.PROXYSQL).notYet().says("Its port."),
-            text("ProxySQLAdminUser", "admin").from(Origin.PROXYSQL).notYet().says("The account on it."),
-            secret("ProxySQLAdminPassword").from(Origin.PROXYSQL).notYet().says("Its password."),
-            flag("ProxySQLAdminUseTLS", false).from(Origin.PROXYSQL).notYet().says("Encrypt that connection."),
+            port("ProxySQLAdminPort", 6032).from(Origin.PROXYSQL).notYet().says("ProxySQL admin port."),
+            text("ProxySQLAdminUser", "admin").from(Origin.PROXYSQL).notYet().says("ProxySQL admin user."),
+            secret("ProxySQLAdminPassword").from(Origin.PROXYSQL).notYet().says("ProxySQL admin password."),
+            flag("ProxySQLAdminUseTLS", false).from(Origin.PROXYSQL).notYet().says("Use TLS to ProxySQL."),
             count("ProxySQLWriterHostgroup", 0)
                     .from(Origin.PROXYSQL)
                     .notYet()

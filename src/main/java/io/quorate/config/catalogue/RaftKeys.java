@@ -13,61 +13,59 @@ import java.util.List;
 final class RaftKeys {
 
     static final List<Key> KEYS = List.of(
-            flag("RaftEnabled", false).restart().says("Several nodes keep one replicated log and elect a leader."),
+            flag("RaftEnabled", false).restart().says("Run as a member of a Raft cluster."),
             word("LogMode", "auto", "auto", "raft", "shared", "single")
                     .from(Origin.QUORATE)
                     .restart()
-                    .says("Where the log of changes lives: `raft` (replicated among nodes), `shared` (one MySQL"
-                            + " database that all nodes use; not yet), `single` (this node alone). `auto` = `raft` with"
-                            + " `RaftEnabled`, else `single`."),
+                    .says("Where state changes are logged: `raft` (replicated), `single` (this node only) or"
+                            + " `shared` (one MySQL backend for all nodes; not implemented). `auto` = `raft` with"
+                            + " `RaftEnabled`, otherwise `single`."),
             text("NodeId")
                     .from(Origin.QUORATE)
                     .restart()
-                    .says(
-                            "Name of this node in its group, for as long as it lives; empty = `RaftAdvertise` with its port."),
-            text("RaftBind", "127.0.0.1:10008").restart().says("Own address for the other nodes, `host[:port]`."),
-            text("RaftAdvertise")
+                    .says("Permanent ID of this node in the Raft cluster; empty = `RaftAdvertise` with its" + " port."),
+            text("RaftBind", "127.0.0.1:10008").restart().says("Listen address for Raft traffic, `host[:port]`."),
+            text("RaftAdvertise").restart().says("Raft address that other nodes connect to; empty = `RaftBind`."),
+            text("RaftDataDir")
                     .restart()
-                    .says("Address at which the others reach this node, if it differs; empty = `RaftBind`."),
-            text("RaftDataDir").restart().says("Directory of the replicated log; created when missing."),
+                    .says("Data directory of a Raft member, which holds its SQLite database; created if" + " missing."),
             count("DefaultRaftPort", 10_008)
                     .between(0, 65_535)
                     .restart()
                     .says("Port of raft addresses given without one; 0 = none is added."),
             texts("RaftNodes")
                     .restart()
-                    .says("Addresses of all nodes, this one included, the same list everywhere. Empty = one node."),
+                    .says("Raft addresses of all nodes, including this one. Use the same list on every node."
+                            + " Empty = one node."),
             text("HTTPAdvertise")
                     .restart()
-                    .says("`scheme://host:port` at which the others reach the API of this node; empty = made from"
+                    .says("API address that other nodes connect to, `scheme://host:port`; empty = derived from"
                             + " `RaftAdvertise` and `ListenAddress`."),
             count("RaftElectionTimeoutMillis", 1000)
                     .between(100, 60_000)
                     .from(Origin.QUORATE)
                     .restart()
-                    .says("Silence of the leader after which the others elect a new one, drawn from one to two times"
-                            + " this. All other raft times follow from it. 2000 or more between continents."),
+                    .says("Election timeout, randomized between one and two times this value. The other Raft"
+                            + " timeouts derive from it. Use 2000 or more between continents."),
             count("RaftHeartbeatMillis", 0)
                     .between(0, 20_000)
                     .from(Origin.QUORATE)
                     .restart()
-                    .says("How often a leader says that it is there; 0 = a tenth of `RaftElectionTimeoutMillis`."),
+                    .says("Interval of the leader's heartbeats; 0 = a tenth of `RaftElectionTimeoutMillis`."),
             text("DataCenter")
                     .from(Origin.QUORATE)
                     .restart()
-                    .says(
-                            "Label of the data center in which this node stands; shown, and used by `quorate raft prefer`."),
+                    .says("Data center of this node, for display and for `quorate raft prefer`."),
             count("RaftSnapshotEntries", 10_000)
                     .atLeast(10)
                     .from(Origin.QUORATE)
                     .restart()
-                    .says("Changes after which a snapshot of the state is taken and the log before it may go."),
+                    .says("Take a snapshot and compact the Raft log after this many entries."),
             count("RaftSnapshotBytes", 8 * 1024 * 1024)
                     .atLeast(1024)
                     .from(Origin.QUORATE)
                     .restart()
-                    .says(
-                            "Bytes of changes after which a snapshot is taken, if that comes first; at most 1/128 of the heap is used."),
+                    .says("Also take a snapshot after this many bytes of entries. Capped at 1/128 of the heap."),
             count("StoreQuotaMegabytes", 0)
                     .between(0, 512)
                     .from(Origin.QUORATE)
@@ -78,41 +76,36 @@ final class RaftKeys {
             count("RaftKeepEntries", 5_000)
                     .from(Origin.QUORATE)
                     .restart()
-                    .says(
-                            "Changes kept behind a snapshot, so that a node that lags a little needs no snapshot; of large ones"
-                                    + " no more than four times `RaftSnapshotBytes`."),
+                    .says("Entries kept behind a snapshot, so that a slightly lagging follower needs no"
+                            + " snapshot. Their size is also [limited](limits.md)."),
             texts("RaftJoin")
                     .from(Origin.QUORATE)
                     .restart()
-                    .says(
-                            "Addresses of members that a new node asks to be let in, where `RaftNodes` does not list it."),
+                    .says("HTTP addresses of members through which a new node joins when `RaftNodes` does not"
+                            + " list it."),
             count("RaftJoinTimeoutSeconds", 0)
                     .from(Origin.QUORATE)
                     .restart()
-                    .says("A node that never belonged to a group and has heard of no leader for so long since its start"
-                            + " ends with a message; 0 = it goes on trying."),
+                    .says("A node that has never joined exits if it finds no leader within this time; 0 = keep"
+                            + " trying."),
             count("RaftBackendGoneSeconds", 30)
                     .from(Origin.QUORATE)
                     .restart()
-                    .says("A node whose own database could not be written for so long ends with a message, also when"
-                            + " it had nothing to write; a leader hands over after a sixth of it. 0 = a node without"
-                            + " work does not look."),
-            flag("RaftTLSEnabled", false)
-                    .from(Origin.QUORATE)
-                    .restart()
-                    .says("Encrypt the traffic between nodes, both sides showing a certificate."),
+                    .says("A node exits after its backend has been unwritable for this long, even when idle. A"
+                            + " leader transfers leadership after a sixth of the time. 0 = no check when idle."),
+            flag("RaftTLSEnabled", false).from(Origin.QUORATE).restart().says("Use mutual TLS for Raft traffic."),
             text("RaftTLSPrivateKeyFile")
                     .from(Origin.QUORATE)
                     .restart()
-                    .says("PEM file: key of that certificate; empty = `SSLPrivateKeyFile`."),
+                    .says("Private key for Raft (PEM); empty = `SSLPrivateKeyFile`."),
             text("RaftTLSCertFile")
                     .from(Origin.QUORATE)
                     .restart()
-                    .says("PEM file: that certificate; empty = `SSLCertFile`."),
+                    .says("Certificate for Raft (PEM); empty = `SSLCertFile`."),
             text("RaftTLSCAFile")
                     .from(Origin.QUORATE)
                     .restart()
-                    .says("PEM file: authorities that may have signed those of the others; empty = `SSLCAFile`."),
+                    .says("CA certificates that verify other nodes (PEM); empty = `SSLCAFile`."),
             word("ProbeAssignment", "all", "all", "shared")
                     .from(Origin.QUORATE)
                     .restart()
@@ -131,7 +124,8 @@ final class RaftKeys {
             mapping("ProbeDataCenterFallback")
                     .from(Origin.QUORATE)
                     .notYet()
-                    .says("Data center → comma list of those whose nodes probe its servers when it has none left."));
+                    .says("Maps a data center to the comma-separated data centers whose nodes probe its servers"
+                            + " when its own nodes are down."));
 
     private RaftKeys() {}
 }

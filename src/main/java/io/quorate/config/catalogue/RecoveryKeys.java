@@ -19,56 +19,51 @@ final class RecoveryKeys {
                     .noMeaning("All servers are analyzed; it costs next to nothing.")
                     .says("Analyze only servers that could have a problem."),
             integer("FailureDetectionPeriodBlockMinutes", 60)
-                    .says("The same failure is not announced again within this time."),
+                    .says("Minimum interval between detections of the same failure."),
             integer("RecoveryPeriodBlockSeconds", 3600)
-                    .says(
-                            "For this long after a recovery no other of its kind begins in the same place, unless somebody"
-                                    + " acknowledges it."),
+                    .says("Anti-flapping period: how long a recovery [blocks](../recovery/README.md) another of"
+                            + " the same kind, unless it is acknowledged."),
             count("FailureConfirmationAttempts", 1)
                     .between(1, 1000)
                     .from(Origin.QUORATE)
-                    .says(
-                            "Probes or pulses in a row that must have failed before a dead server is replaced; several are"
-                                    + " made each second. Silence, unlike a refused connection, takes 2 in any case."),
+                    .says("Consecutive failed probes or pings required before a recovery; several run each"
+                            + " second. A timeout, unlike a refused connection, always requires at least 2."),
             count("FailureConfirmationSeconds", 0)
                     .from(Origin.QUORATE)
-                    .says("How long a server must have failed before it is replaced; 0 = no longer than it takes to be"
-                            + " certain."),
+                    .says("Minimum duration of a failure before a recovery; 0 = no extra wait."),
             count("FailureConfirmationReplicas", 1)
                     .between(1, 1000)
                     .from(Origin.QUORATE)
-                    .says("How many replicas must themselves have lost their connection to a dead server before it is"
-                            + " replaced, or all that answer where those are fewer. One that was stopped does not"
-                            + " count."),
+                    .says("Replicas that must confirm a failure by losing their connection, capped at the"
+                            + " number of reachable replicas. A stopped replica does not confirm."),
             count("PrimaryStallSeconds", 8)
                     .from(Origin.QUORATE)
-                    .says("How long a silent primary is waited for before it is replaced. Does not apply to a refused"
-                            + " connection, or where lossless semi-sync keeps the primary from acknowledging commits."),
+                    .says("How long to wait for an unresponsive primary before a failover. Does not apply to a"
+                            + " refused connection, or when lossless semi-sync keeps the primary from acknowledging"
+                            + " commits."),
             patterns("RecoveryIgnoreHostnameFilters")
-                    .says("Servers whose failure is not looked at; on the host name without port."),
+                    .says("Servers whose failures are ignored. Matched against the host name without the port."),
             clusterFilters("RecoverMasterClusterFilters")
-                    .says("Clusters whose dead primary is replaced automatically: names, `alias=NAME`,"
-                            + " `alias~=EXPRESSION`, expressions on the name, or `*`. Empty = none."),
+                    .says("Clusters with automatic primary failover: a name, `alias=NAME`, `alias~=REGEX`, a"
+                            + " regular expression on the name, or `*`. Empty = none."),
             clusterFilters("RecoverIntermediateMasterClusterFilters")
-                    .says("The same for dead intermediate sources and dead members of a group: their replicas get a new"
-                            + " source."),
+                    .says("Clusters in which replicas of a dead intermediate source or Group Replication member"
+                            + " are repointed automatically. Same syntax as `RecoverMasterClusterFilters`."),
             flag("RecoverNonWriteableMaster", false)
-                    .says("A primary that is read-only is a failure; recovery makes it writable."),
+                    .says("Treat a read-only primary as a failure and make it writable."),
             flag("ReplacePrimaryThatCannotWrite", false)
                     .from(Origin.QUORATE)
-                    .says(
-                            "Replace a primary that answers and commits nothing (see `WriteProbeSeconds`), once it is closed"
-                                    + " or its clients are turned away. Not for a lock that somebody holds."),
+                    .says("Fail over a reachable primary that cannot commit (see `WriteProbeSeconds`), after"
+                            + " setting `read_only` or `offline_mode` on it. A lock wait does not trigger this."),
             count("ReplacePrimaryRefusingClientsSeconds", 0)
                     .from(Origin.QUORATE)
-                    .says(
-                            "Replace a primary that has refused clients for so long since it has as many connections as it may"
-                                    + " have, once it is closed for writes; 0 = only report it. Clients that pile up will do so on the"
-                                    + " next one, too."),
+                    .says("Fail over a primary that has refused clients at its connection limit for this long,"
+                            + " after setting it read-only; 0 = report only. The same load may exhaust the new"
+                            + " primary."),
             flag("ReconnectStuckReplicas", false)
                     .from(Origin.QUORATE)
-                    .says("A replica that receives nothing, though its source writes and both threads run (see"
-                            + " `StuckReplicaSeconds`), is made to connect anew; otherwise it is only reported."),
+                    .says("Restart the I/O thread of a running replica that receives nothing while its source"
+                            + " writes (see `StuckReplicaSeconds`); otherwise it is only reported."),
             flag("RecoverWritableReplicas", false)
                     .from(Origin.QUORATE)
                     .says(
@@ -76,23 +71,24 @@ final class RecoveryKeys {
             flag("CoMasterRecoveryMustPromoteOtherCoMaster", true)
                     .says("Only the other co-primary may replace a dead co-primary."),
             flag("ApplyMySQLPromotionAfterMasterFailover", true)
-                    .says("Clear the replication settings of the promoted server and make it writable."),
+                    .says("Run `RESET REPLICA ALL` on the promoted server and make it writable."),
             flag("PreventCrossDataCenterMasterFailover", false)
                     .says("Promote only in the data center of the dead primary."),
             flag("PreventCrossRegionMasterFailover", false).says("Promote only in the region of the dead primary."),
             count("FailMasterPromotionOnLagMinutes", 0)
-                    .says("Give up when the best candidate lags this much or more; 0 = never."
-                            + " Needs `ReplicationLagQuery`."),
+                    .says("Do not automatically promote a replica that lags this much or more; 0 = no limit."
+                            + " Requires `ReplicationLagQuery`."),
             flag("FailMasterPromotionIfSQLThreadNotUpToDate", false)
-                    .says("Give up when the best candidate has relay logs left to apply."),
+                    .says("Abort the failover if the best candidate has unapplied relay logs."),
             flag("DelayMasterPromotionIfSQLThreadNotUpToDate", false)
-                    .says("Wait until the best candidate has applied its relay logs. Not together with the key above."),
+                    .says("Wait until the best candidate has applied its relay logs. Cannot be combined with"
+                            + " the key above."),
             flag("FailMasterPromotionOnKnownLoss", false)
                     .from(Origin.QUORATE)
-                    .says(
-                            "Give up rather than leave behind a transaction that only a server holds from which it cannot be"
-                                    + " had, or that the dead primary is known to have executed and nobody received; otherwise the"
-                                    + " best candidate is promoted, and what is missing is reported."),
+                    .says("Abort a failover that would lose a known transaction: one that cannot be copied from"
+                            + " the replicas that have it, or that no replica received. Otherwise the loss is"
+                            + " reported, unless it [breaks the semi-sync"
+                            + " guarantee](../recovery/choosing-a-successor.md)."),
             flag("PreventLastResortPromotion", false)
                     .from(Origin.QUORATE)
                     .says("Do not promote a replica with errant GTIDs, a minority version or a minority binlog format"
@@ -102,10 +98,11 @@ final class RecoveryKeys {
                     .says("Promote a filtered replica when no unfiltered one can be promoted without loss. Set this"
                             + " only if the filters exclude no data that a primary needs."),
             flag("DetachLostReplicasAfterMasterFailover", true)
-                    .says("Stop replicas that could not follow the new primary from ever following the old one."),
+                    .says("Detach replicas that cannot follow the new primary, so that they never reconnect to"
+                            + " the old one."),
             flag("MasterFailoverDetachReplicaMasterHost", false)
-                    .says("Keep the promoted server from following the old primary when its replication settings are"
-                            + " not cleared."),
+                    .says("Detach the promoted server from the old primary when"
+                            + " `ApplyMySQLPromotionAfterMasterFailover` is off."),
             count("AwaitFailedPrimaryHours", 24)
                     .from(Origin.QUORATE)
                     .restart()
@@ -114,15 +111,15 @@ final class RecoveryKeys {
                                     + " with 0, it is set read-only only if it returns within a minute."),
             word("AutomaticRejoin", "never", "never", "attach", "clone")
                     .from(Origin.QUORATE)
-                    .says("What becomes of a primary that was replaced, and of replicas that were lost, when they come"
-                            + " back: `never` anything by itself; `attach` them as replicas if they have no transactions of"
-                            + " their own; `clone`: the same, and where they cannot, DELETE ALL THEIR DATA, those"
-                            + " transactions included, and copy those of the new primary (MySQL's clone plugin)."),
+                    .says("What to do when a replaced primary or lost replica returns. `never`: wait for an"
+                            + " operator. `attach`: make it a replica if it has no errant transactions. `clone`:"
+                            + " attach if possible; otherwise DELETE ALL ITS DATA, including errant transactions,"
+                            + " and copy the new primary with MySQL's clone plugin."),
             count("MasterFailoverLostInstancesDowntimeMinutes", 525_600)
                     .says("Downtime given to the dead primary and to lost replicas; 0 or absent = a year, as in"
                             + " orchestrator."),
             count("PostponeReplicaRecoveryOnLagMinutes", 0)
-                    .says("Replicas that lag, or are delayed on purpose, by more than this are moved last; 0 = none."),
+                    .says("Replicas whose lag or configured delay exceeds this are repointed last; 0 = off."),
             hostPatterns("PromotionIgnoreHostnameFilters").says("Servers that are never promoted."),
             count("CandidateInstanceExpireMinutes", 60)
                     .says("How long a promotion rule registered through the API is valid."),
@@ -133,27 +130,28 @@ final class RecoveryKeys {
             flag("EnforceExactSemiSyncReplicas", false)
                     .says("Keep exactly as many semi-sync replicas as the primary waits for, by priority."),
             flag("RecoverLockedSemiSyncMaster", false)
-                    .says("Turn semi-sync on at more replicas until a blocked primary can go on."),
+                    .says("Enable semi-sync on more replicas until a blocked primary can commit."),
             count("ReasonableLockedSemiSyncMasterSeconds", 0)
-                    .says("How long a primary must be blocked to be called so; 0 = `ReasonableReplicationLagSeconds`."),
+                    .says("How long commits must be blocked before `LockedSemiSyncMaster` is reported; 0 ="
+                            + " `ReasonableReplicationLagSeconds`."),
             count("GracefulTakeoverWindowMilliseconds", 5_000)
                     .between(100, 60_000)
                     .from(Origin.QUORATE)
-                    .says("In a planned takeover nobody may be able to write for longer than this; else the primary is"
-                            + " opened again. From 100 to 60000."),
+                    .says("Maximum write outage in a planned takeover, 100 to 60000. After that the old primary"
+                            + " is made writable again."),
             flag("MoveScheduledEvents", true)
                     .from(Origin.QUORATE)
                     .says(
                             "Move running scheduled events to the new primary in a takeover or failover, and disable them in a rejoin."),
             flag("FailRecoveryOnFailedPostFailoverProcesses", false)
                     .from(Origin.PROXYSQL)
-                    .says("A failing hook after a recovery marks it as failed; nothing is undone. Hooks that end in `&`"
-                            + " do not count."),
+                    .says("Mark a recovery as failed if a post-failover hook fails; nothing is rolled back."
+                            + " Hooks that end in `&` are exempt."),
             word("FailureAgreement", "leader", "leader", "quorum")
                     .from(Origin.QUORATE)
                     .notYet("the leader's own view decides")
-                    .says("Whose view of a dead primary counts: that of the `leader` alone, as in the old programs, or"
-                            + " that of a `quorum` of nodes."),
+                    .says("Which nodes must see the primary as dead: only the `leader`, as in orchestrator, or"
+                            + " a `quorum`."),
             count("FailureAgreementTimeoutSeconds", 10)
                     .atLeast(1)
                     .from(Origin.QUORATE)
@@ -162,7 +160,7 @@ final class RecoveryKeys {
             texts("FailureAgreementCodes")
                     .from(Origin.QUORATE)
                     .notYet()
-                    .says("Failures that need agreement; empty = all whose recovery replaces a server."));
+                    .says("Analysis codes that need agreement; empty = all whose recovery replaces a server."));
 
     private RecoveryKeys() {}
 }

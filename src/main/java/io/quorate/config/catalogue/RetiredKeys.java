@@ -17,22 +17,22 @@ final class RetiredKeys {
 
     static final List<Key> KEYS = List.of(
             flag("DatabaselessMode__experimental", false).noMeaning(DROPPED).says("Run without a database."),
-            flag("BufferBinlogEvents", false).noMeaning(DROPPED).says("Read binary logs in larger pieces."),
-            count("BinlogFileHistoryDays", 1).noMeaning(DROPPED).says("Age of remembered binary logs."),
+            flag("BufferBinlogEvents", false).noMeaning(DROPPED).says("Buffer binary log reads."),
+            count("BinlogFileHistoryDays", 1).noMeaning(DROPPED).says("Retention of binary log history."),
             text("MaintenanceOwner").noMeaning(DROPPED).says("Default owner of a maintenance."),
-            flag("ReadLongRunningQueries", false).noMeaning(DROPPED).says("List queries that run long."),
-            count("DiscoveryPollSeconds", 1).noMeaning(DROPPED).says("Interval of looking for probes due."),
-            count("ActiveNodeExpireSeconds", 5).noMeaning(DROPPED).says("Silence after which a leader is replaced."),
+            flag("ReadLongRunningQueries", false).noMeaning(DROPPED).says("List long-running queries."),
+            count("DiscoveryPollSeconds", 1).noMeaning(DROPPED).says("Interval of the discovery scheduler."),
+            count("ActiveNodeExpireSeconds", 5).noMeaning(DROPPED).says("Lease time of the active node."),
             count("AuditPageSize", 20).noMeaning(DROPPED).says("Audit records on a page."),
             count("SlaveStartPostWaitMilliseconds", 0).noMeaning(DROPPED).says("Pause after starting a replica."),
             count("MySQLTopologyMaxPoolConnections", 3).noMeaning(DROPPED).says("Connections to each server."),
-            count("MaintenancePurgeDays", 7).noMeaning(DROPPED).says("Age of remembered maintenances."),
-            count("MaintenanceExpireMinutes", 10).noMeaning(DROPPED).says("Longest maintenance."),
-            count("HttpTimeoutSeconds", 60).noMeaning(DROPPED).says("Longest wait for an agent."),
+            count("MaintenancePurgeDays", 7).noMeaning(DROPPED).says("Retention of maintenance records."),
+            count("MaintenanceExpireMinutes", 10).noMeaning(DROPPED).says("Maximum duration of maintenance."),
+            count("HttpTimeoutSeconds", 60).noMeaning(DROPPED).says("Timeout of agent requests."),
             flag("AgentAutoDiscover", false).noMeaning(DROPPED).says("Probe the servers that agents report."),
             count("PseudoGTIDCoordinatesHistoryHeuristicMinutes", 2)
                     .noMeaning(DROPPED)
-                    .says("How far back markers are remembered."),
+                    .says("Length of the Pseudo-GTID coordinate history."),
             flag("PseudoGTIDPreferIndependentMultiMatch", false)
                     .noMeaning(DROPPED)
                     .says("Match each replica on its own."),
@@ -41,7 +41,7 @@ final class RetiredKeys {
             texts("EnableAdaptor", "testdb")
                     .from(Origin.HAM4DB)
                     .noMeaning("MySQL and MariaDB servers are always watched, others not.")
-                    .says("Kinds of database to watch."),
+                    .says("Database types to monitor."),
             flag("AutoDiscover", false)
                     .from(Origin.HAM4DB)
                     .noMeaning("Sources and replicas are always followed; the ignore filters narrow that down.")
@@ -49,7 +49,7 @@ final class RetiredKeys {
             texts("MonitorType", "Graphite")
                     .from(Origin.HAM4DB)
                     .noMeaning("`GraphiteAddr` decides.")
-                    .says("Where figures go."),
+                    .says("Metrics destinations."),
             flag("rmem", true)
                     .from(Origin.HRAFTD)
                     .noMeaning("An option of `quorate kv`, not of a file.")
@@ -74,8 +74,8 @@ final class RetiredKeys {
                     .from(Origin.HRAFTD)
                     .noMeaning("An option of `quorate kv`, not of a file.")
                     .says("Network interface whose address is this node's."),
-            text("hadv").from(Origin.HRAFTD).noMeaning("Nothing ever used it.").says("HTTP address for others."),
-            text("radv").from(Origin.HRAFTD).noMeaning("Nothing ever used it.").says("Raft address for others."));
+            text("hadv").from(Origin.HRAFTD).noMeaning("Nothing ever used it.").says("Advertised HTTP address."),
+            text("radv").from(Origin.HRAFTD).noMeaning("Nothing ever used it.").says("Advertised Raft address."));
 
     private RetiredKeys() {}
 }

@@ -23,8 +23,8 @@ public sealed interface Status {
 
     /** One word for the reference table. */
     default String label() {
-        if (this instanceof OldName old) {
-            return "other name of `" + old.target() + "`";
+        if (this instanceof OldName) {
+            return "alias";
         }
         if (this instanceof NoMeaning) {
             return "no effect";

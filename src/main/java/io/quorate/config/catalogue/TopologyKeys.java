@@ -15,33 +15,34 @@ import java.util.List;
 final class TopologyKeys {
 
     static final List<Key> KEYS = List.of(
-            text("MySQLTopologyUser").says("The account on every server watched."),
-            secret("MySQLTopologyPassword").says("Its password."),
+            text("MySQLTopologyUser").says("Account on every monitored server."),
+            secret("MySQLTopologyPassword").says("Password of `MySQLTopologyUser`."),
             text("MySQLTopologyCredentialsConfigFile")
-                    .says("File with `user` and `password` under `[client]`, used instead of the two keys above."),
+                    .says("Option file with `user` and `password` under `[client]`; overrides the two keys"
+                            + " above."),
             mapping("CredentialSets")
                     .from(Origin.QUORATE)
-                    .says(
-                            "Files of that form by names of your own, of which the [policy](policies.md) of a cluster chooses"
-                                    + " one: `{\"billing\": \"/etc/quorate/billing.cnf\"}`."),
+                    .says("Named option files, selected by a cluster's [policy](../recovery/policies.md):"
+                            + " `{\"billing\": \"/etc/quorate/billing.cnf\"}`."),
             text("MySQLTopologyBindAddress")
                     .restart()
                     .from(Origin.QUORATE)
                     .says("Local IP address from which the node connects to servers of the same address family, like"
                             + " `mysql --bind-address`; empty = the system chooses."),
-            flag("MySQLTopologyUseMutualTLS", false).restart().says("Encrypt the connection to every server."),
+            flag("MySQLTopologyUseMutualTLS", false).restart().says("Use TLS to every monitored server."),
             flag("MySQLTopologyUseMixedTLS", true)
                     .restart()
-                    .says("Connect in the clear first and encrypt where a server asks for it or refuses."),
+                    .says("Connect without TLS first, and use TLS if the server requires it or refuses the"
+                            + " login."),
             count("TLSCacheTTLFactor", 100)
                     .notYet()
-                    .says("How long such an answer is remembered, in multiples of `InstancePollSeconds`."),
-            text("MySQLTopologySSLPrivateKeyFile").restart().says("PEM file: key of the client certificate."),
-            text("MySQLTopologySSLCertFile").restart().says("PEM file: the client certificate."),
-            text("MySQLTopologySSLCAFile")
+                    .says("How long a server's TLS requirement is cached, in multiples of" + " `InstancePollSeconds`."),
+            text("MySQLTopologySSLPrivateKeyFile").restart().says("Client private key for monitored servers (PEM)."),
+            text("MySQLTopologySSLCertFile").restart().says("Client certificate for monitored servers (PEM)."),
+            text("MySQLTopologySSLCAFile").restart().says("CA certificates that verify monitored servers (PEM)."),
+            flag("MySQLTopologySSLSkipVerify", false)
                     .restart()
-                    .says("PEM file: authorities that may have signed the certificates of the servers."),
-            flag("MySQLTopologySSLSkipVerify", false).restart().says("Accept any certificate of a server."),
+                    .says("Do not verify the certificates of monitored servers."),
             integer("MySQLTopologyMaxAllowedPacket", -1)
                     .atLeast(-1)
                     .from(Origin.PERCONA)
@@ -50,69 +51,71 @@ final class TopologyKeys {
             count("MySQLDiscoveryReadTimeoutSeconds", 10)
                     .restart()
                     .atLeast(1)
-                    .says("Longest wait for the answer to one statement of a probe."),
+                    .says("Read timeout for each statement of a probe."),
             count("MySQLTopologyReadTimeoutSeconds", 600)
                     .restart()
-                    .says("Longest wait for the answer to any other statement on a server; 0 = no limit."),
+                    .says("Read timeout for other statements on a monitored server; 0 = none."),
             port("DefaultInstancePort", 3306).restart().says("Port of a server that is named without one."),
             flag("UseSuperReadOnly", false).says("Set and clear `super_read_only` together with `read_only`."),
             text("ReplicationCredentialsQuery")
                     .restart()
-                    .says("Query on a server that returns the replication account: user, password, then optionally"
-                            + " CA, certificate and key file as that server sees them."),
+                    .says("Query that returns the replication user and password, then optionally the paths of"
+                            + " the CA, certificate and key files on that server."),
             count("MaxConcurrentReplicaOperations", 5)
                     .atLeast(1)
                     .says("How many replicas of one source are changed at the same time."),
             count("InstanceBulkOperationsWaitTimeoutSeconds", 10)
-                    .says("Longest wait for each replica when many are stopped together."),
+                    .says("Timeout per replica when several replicas are stopped together."),
             flag("SkipMaxScaleCheck", true)
                     .restart()
-                    .says("Do not look for MaxScale binlog servers; an extra statement per probe is saved."),
+                    .says("Skip the check for MaxScale binlog servers, which saves one statement per probe."),
             count("ProbeTimeoutSeconds", 0)
                     .restart()
                     .from(Origin.QUORATE)
-                    .says("Time limit of one full probe, however many statements it takes. 0 = the sum of"
-                            + " `MySQLConnectTimeoutSeconds`, `MySQLDiscoveryReadTimeoutSeconds` and 2."),
+                    .says("Timeout of a whole probe, after the login. 0 = `MySQLConnectTimeoutSeconds` +"
+                            + " `MySQLDiscoveryReadTimeoutSeconds` + 2."),
             count("PulseMilliseconds", 100)
                     .restart()
                     .between(10, 60_000)
                     .from(Origin.QUORATE)
-                    .says("Interval of the pulse, a cheap sign of life asked of primaries and intermediate sources"
-                            + " between probes. Shorter notices a death sooner and costs more packets."),
+                    .says("Ping interval for primaries, intermediate sources and fenced servers. A shorter"
+                            + " interval detects failures sooner and sends more packets."),
             count("PulseTimeoutMilliseconds", 400)
                     .restart()
                     .between(10, 60_000)
                     .from(Origin.QUORATE)
-                    .says("Longest wait for the answer to a pulse; then the server and its replicas are probed at"
-                            + " once. Too short means needless probes, never a needless failover."),
+                    .says("Ping [timeout](../monitoring.md), per reply. A missed ping triggers probes of the"
+                            + " server and its replicas, and is not enough for a failover. Keep it above the"
+                            + " round-trip time."),
             count("WriteProbeSeconds", 0)
                     .from(Origin.QUORATE)
                     .restart()
-                    .says(
-                            "Interval at which the leading node writes one row on each writable primary that has replicas,"
-                                    + " to find out whether it still commits; 0 = never."),
+                    .says("Interval at which the leader tests commits by writing one row on each writable"
+                            + " primary that has replicas; 0 = off."),
             count("WriteProbeTimeoutSeconds", 5)
                     .between(1, 3600)
                     .from(Origin.QUORATE)
                     .restart()
-                    .says("Longest wait for that row to be committed. Longer than locks that backups hold."),
+                    .says("Commit timeout of the write probe. Set it above the longest backup lock."),
             text("WriteProbeTable", "quorate.write_probe")
                     .from(Origin.QUORATE)
                     .restart()
-                    .says(
-                            "Where that row is, `schema.table`; made where it is missing. The account needs SELECT, INSERT"
-                                    + " and UPDATE on it, and CREATE or a table made by hand."),
+                    .says("Table of the write probe, `schema.table`; created if missing. The account needs"
+                            + " SELECT, INSERT and UPDATE on it, and CREATE unless it exists."),
             word("ProviderType", "mysql", "mysql", "postgresql")
                     .from(Origin.PROXYSQL)
                     .restart()
                     .notYet("servers are taken to be MySQL or MariaDB")
-                    .says("Kind of the servers watched."),
+                    .says("Type of the monitored servers."),
             text("PostgreSQLTopologyUser").from(Origin.PROXYSQL).notYet().says("The account on PostgreSQL servers."),
-            secret("PostgreSQLTopologyPassword").from(Origin.PROXYSQL).notYet().says("Its password."),
+            secret("PostgreSQLTopologyPassword")
+                    .from(Origin.PROXYSQL)
+                    .notYet()
+                    .says("Password of `PostgreSQLTopologyUser`."),
             word("PostgreSQLSSLMode", "require", "disable", "require", "verify-ca", "verify-full")
                     .from(Origin.PROXYSQL)
                     .notYet()
-                    .says("Encryption towards PostgreSQL servers."));
+                    .says("TLS mode for PostgreSQL servers."));
 
     private TopologyKeys() {}
 }
