@@ -35,9 +35,9 @@ final class HelpText {
             lines.add("Usage: " + program + " -c COMMAND [OPTIONS]      as orchestrator -c; see also: " + program
                     + " help");
         } else {
-            lines.add("Usage: " + program + " COMMAND [VALUES] [OPTIONS]      for people");
-            lines.add("       " + program + " -c COMMAND [OPTIONS]            as the old clients, for scripts");
-            lines.add("       " + program + " help COMMAND                    all about one of them");
+            lines.add("Usage: " + program + " COMMAND [VALUES] [OPTIONS]      interactive use");
+            lines.add("       " + program + " -c COMMAND [OPTIONS]            orchestrator-client syntax");
+            lines.add("       " + program + " help COMMAND                    help for one command");
             lines.add("       " + program + " --version");
         }
         String section = "";
@@ -65,8 +65,7 @@ final class HelpText {
                 "Environment: QUORATE_API, QUORATE_INSTANCE, QUORATE_AUTH_USER, QUORATE_AUTH_PASSWORD,",
                 "QUORATE_AUTH_USER_HEADER, QUORATE_TOKEN, QUORATE_CA, QUORATE_CERT, QUORATE_KEY,"
                         + " QUORATE_STORE_PASSWORD;",
-                "those of the old clients, ORCHESTRATOR_... and HAM4DB_..., where ours are not set. Options come"
-                        + " first.");
+                "ORCHESTRATOR_... and HAM4DB_... are fallbacks. Options override variables.");
     }
 
     private int widest() {
@@ -98,7 +97,7 @@ final class HelpText {
         for (PathTemplate.Value value : command.path().values()) {
             optionOf(value.name())
                     .ifPresent(option -> lines.add("  " + padded(forms(option), 32) + "  " + option.description()
-                            + (value.isRequired() ? "" : " (may be left out)")));
+                            + (value.isRequired() ? "" : " (optional)")));
         }
         if (command.canBeShown()) {
             String form = isServer() ? "-noop" : forms(Option.DRY_RUN);
@@ -109,12 +108,12 @@ final class HelpText {
         }
         if (command.kind() != Command.Kind.HERE) {
             lines.add("");
-            lines.add("Asks for /api/" + command.path().text() + ", "
+            lines.add("Calls /api/" + command.path().text() + ", "
                     + switch (command.kind()) {
                         case READ -> "which changes nothing.";
-                        case NOTE -> "which nodes remember; repeated until it is done.";
-                        case PLANNED, SHOWN -> "which is done to servers, once, however often it has to be asked.";
-                        default -> "which is done to servers; asked once.";
+                        case NOTE -> "which changes the stored state and is safe to retry.";
+                        case PLANNED, SHOWN -> "which changes servers and runs once, even if retried.";
+                        default -> "which performs an action and is sent only once.";
                     });
         }
         if (command.names().size() > 1) {
