@@ -48,7 +48,7 @@ class AnalysisDocTest {
     }
 
     private static String codes() {
-        return "| Code | Of a | Severity | Holds when it is | Then |\n|---|---|---|---|---|\n"
+        return "| Code | Server | Severity | Condition | Action |\n|---|---|---|---|---|\n"
                 + Arrays.stream(DiagnosisCode.values())
                         .map(code -> "| `" + code.apiName() + "` | "
                                 + code.subject().word() + " | "
@@ -71,7 +71,7 @@ class AnalysisDocTest {
     }
 
     private static String testimonies() {
-        return "| A replica is | Evidence |\n|---|---|\n"
+        return "| Replica state in the diagnosis | Evidence |\n|---|---|\n"
                 + Arrays.stream(Testimony.values())
                         .map(t -> "| " + t.words() + " | " + weight(t) + " |\n")
                         .collect(Collectors.joining());
@@ -79,12 +79,12 @@ class AnalysisDocTest {
 
     private static String weight(Testimony testimony) {
         if (testimony.isWitness()) {
-            return "for the failure";
+            return "confirms the failure";
         }
         if (testimony.isContrary()) {
-            return "against it";
+            return "contradicts the failure";
         }
-        return testimony.isUndecided() ? "undecided: waited for" : "none";
+        return testimony.isUndecided() ? "undecided; the recovery waits" : "none";
     }
 
     @Test

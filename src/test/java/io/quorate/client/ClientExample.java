@@ -4,7 +4,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 
-/** The example of docs/reference/cli.md. */
+/** The example of docs/reference/java-client.md. */
 final class ClientExample {
 
     private ClientExample() {}

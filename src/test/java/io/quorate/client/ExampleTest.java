@@ -10,11 +10,11 @@ import java.util.List;
 import java.util.stream.Collectors;
 import org.junit.jupiter.api.Test;
 
-/** The example of docs/reference/cli.md is this source, and it runs. */
+/** The example of docs/reference/java-client.md is this source, and it runs. */
 class ExampleTest {
 
     private static final Path SOURCE = Path.of("src/test/java/io/quorate/client/ClientExample.java");
-    private static final Path PAGE = Path.of("docs/reference/cli.md");
+    private static final Path PAGE = Path.of("docs/reference/java-client.md");
 
     @Test
     void runsAsThePageShowsIt() {

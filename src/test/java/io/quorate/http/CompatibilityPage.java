@@ -22,6 +22,48 @@ final class CompatibilityPage {
 
     static final String NOT_YET = "not yet";
 
+    private static final String INTRODUCTION = """
+            # Compatibility with orchestrator and ham4db
+
+            This page lists every endpoint and command. Differences that apply to all of them are in [API v1](api-v1.md)
+            and [Command-line client](cli.md).
+
+            - *same*: the same path, parameters, response and status, or the same options, output and exit code.
+            - *better*, *less*: available, with the stated difference.
+            - *not yet*, *not offered*: returns 404 or an explanatory error.
+
+            `mvn test -Dtest=CompatibilityTest -Dcompatibility.write=true` generates the page. The test checks the
+            orchestrator and ham4db entries against the route table; a command is available if its endpoint exists.
+            """;
+
+    private static final String ADDITIONS = """
+
+            ### ham4db
+
+            The same endpoints are served under [`/ham4db/api/`](api-v1.md#ham4db). Paths with a cluster ID, openGauss and
+            agents are not supported.
+
+            ### Additional endpoints
+
+            These are not counted above. Brackets mark optional parts.
+
+            | Path | Purpose |
+            |---|---|
+            | `rejoin/:host/:port[/:belowHost/:belowPort]` | [rejoins](../recovery/return-of-a-primary.md) a former primary |
+            | `release-fence/:host/:port` | releases a [fence](../recovery/fencing.md) |
+            | `begin-cluster-downtime/:clusterHint/:owner/:reason[/:duration]`, `end-cluster-downtime/:clusterHint` | downtime of a whole cluster |
+            | `get-candidate-replica/:host/:port` | the best promotion candidate |
+            | `instance-status/:host/:port` | one-line status |
+            | `master-pos-wait/:host/:port/:logFile/:logPos` | waits for a replica to apply a position |
+            | `rematch/…`, `find-binlog-entry/…`, `last-executed-relay-entry/…`, `correlate-binlog-pos/…`, `correlate-relaylog-pos/…` | [Pseudo-GTID and log searches](../operations/pseudo-gtid.md) |
+            | `cluster-gh-ost-replicas/:clusterHint` | replicas suitable for gh-ost |
+            | `cluster-pool-instances` | pool members of all clusters |
+            | `set-heuristic-domain-instance/:clusterHint`, `heuristic-domain-instance/:clusterHint` | the server recorded for a cluster's domain |
+            | `host-attribute/:host/:attr/:value`, `host-attribute/attr/:attr` | host attributes, which orchestrator serves on the agent port |
+            | `hostname-unresolve-names` | registered host names |
+            | `generate-access-token/:owner[?reentrant=true]` | creates an [access token](../security.md) |
+            """;
+
     private record Remark(String kind, String text) {}
 
     private final EndpointTable endpoints;
@@ -76,31 +118,13 @@ final class CompatibilityPage {
     }
 
     String text() {
-        List<String> page = new ArrayList<>(List.of(
-                "# What of the old systems works here?",
-                "",
-                "Made from the code: `mvn test -Dtest=CompatibilityTest -Dcompatibility.write=true` writes this page,"
-                        + " and a test",
-                "fails when it promises what is not there. *Same* is same in path, parameters, answer and status, or"
-                        + " in options,",
-                "output and exit code; what holds for all endpoints and commands stands in [http-api.md](http-api.md)"
-                        + " and",
-                "[client.md](client.md). *Not yet* is 404, or a sentence that says so. A command is counted by whether"
-                        + " a node has",
-                "an endpoint for what it asks."));
+        List<String> page = new ArrayList<>(INTRODUCTION.lines().toList());
         List<String> rows = new ArrayList<>();
         Map<String, Integer> counts = new TreeMap<>();
         addEndpoints(rows, counts);
-        page.addAll(List.of("", "## Endpoints, after `/api/`", "", summary(counts)));
+        page.addAll(List.of("", "## Endpoints under `/api/`", "", summary(counts)));
         page.addAll(rows);
-        page.addAll(
-                List.of(
-                        "",
-                        "### ham4db",
-                        "",
-                        "What orchestrator has too is there under `/ham4db/api/` ([how](http-api.md#scripts-of-ham4db)). Paths with"
-                                + " a cluster id,",
-                        "openGauss and agents are not offered: MySQL and MariaDB are watched, and no program runs beside them."));
+        page.addAll(ADDITIONS.lines().toList());
         rows.clear();
         counts.clear();
         addCommands(rows, counts);
@@ -172,7 +196,7 @@ final class CompatibilityPage {
                 String title = line.substring(1, line.length() - 1);
                 rows.addAll(List.of(
                         "",
-                        "### " + title + (title.endsWith("-c") ? ": what the client does not have" : ""),
+                        "### " + title + (title.endsWith("-c") ? ": additional commands" : ""),
                         "",
                         "| Command | State |",
                         "|---|---|"));
