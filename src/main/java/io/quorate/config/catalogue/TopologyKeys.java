@@ -54,7 +54,7 @@ final class TopologyKeys {
                     .says("Read timeout for each statement of a probe."),
             count("MySQLTopologyReadTimeoutSeconds", 600)
                     .restart()
-                    .says("Read timeout for other statements on a monitored server; 0 = none."),
+                    .says("Read timeout for other statements on a monitored server. Must be above 0."),
             port("DefaultInstancePort", 3306).restart().says("Port of a server that is named without one."),
             flag("UseSuperReadOnly", false).says("Set and clear `super_read_only` together with `read_only`."),
             text("ReplicationCredentialsQuery")
