@@ -140,7 +140,7 @@ class PlannedTakeoverIT {
         try (FailoverFixture fixture = FailoverFixture.start(
                 ServerDistribution.MYSQL_8_0,
                 builder -> builder.replicas(2),
-                Map.of("GracefulTakeoverWindowMilliseconds", 1000))) {
+                Map.of("GracefulTakeoverWindowMilliseconds", 3000))) {
             SandboxServer primary = fixture.primary();
             try (RestlessWriter writer = writer(fixture)) {
                 CompletableFuture<Void> slow = new CompletableFuture<>();
@@ -175,7 +175,7 @@ class PlannedTakeoverIT {
                 Statement statement = connection.createStatement()) {
             statement.execute("CREATE TABLE app.slow (id INT)");
             begun.countDown();
-            statement.execute("INSERT INTO app.slow SELECT SLEEP(6)");
+            statement.execute("INSERT INTO app.slow SELECT SLEEP(8)");
             ended.complete(null);
         } catch (SQLException e) {
             begun.countDown();
