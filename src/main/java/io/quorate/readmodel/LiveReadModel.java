@@ -18,8 +18,8 @@ import java.util.function.Consumer;
 import java.util.function.Supplier;
 
 /**
- * The read model in memory. Publishing only leaves the new topology at the door; whoever reads next takes all that
- * lies there into a new view, so that ten thousand probes between two reads cost one copy.
+ * The read model in memory. Published topologies are merged into a new view by the next read, or at once if there is a
+ * subscriber. A running node always has one, so each probe costs one copy of the view.
  */
 public final class LiveReadModel implements ReadModel, ViewPublisher {
 
