@@ -102,6 +102,9 @@ public final class RecoveryGate {
     }
 
     private List<Check> forced() {
+        boolean isFenced = Optional.ofNullable(facts.servers().get(failure.key()))
+                .filter(ServerStatus::isFenced)
+                .isPresent();
         return List.of(
                 running(),
                 kindSwitch(),
@@ -109,7 +112,7 @@ public final class RecoveryGate {
                 Check.notReached(Gate.CLUSTER_FILTER, FORCED),
                 Check.notReached(Gate.DOWNTIME, FORCED),
                 Check.notReached(Gate.MAINTENANCE, FORCED),
-                Check.notReached(Gate.REPLACED, FORCED),
+                isFenced ? replaced() : Check.notReached(Gate.REPLACED, FORCED),
                 Check.notReached(Gate.EARLIER_RECOVERY, FORCED));
     }
 

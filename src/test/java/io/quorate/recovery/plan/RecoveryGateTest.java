@@ -8,12 +8,14 @@ import io.quorate.model.FailureSummary;
 import io.quorate.model.InstanceKey;
 import io.quorate.model.RecoveryKind;
 import io.quorate.model.RecoveryRecord;
+import io.quorate.model.ServerStatus;
 import io.quorate.model.Topologies;
 import io.quorate.recovery.plan.gate.Check;
 import io.quorate.recovery.plan.gate.Gate;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -54,6 +56,19 @@ class RecoveryGateTest {
                 forced,
                 NOW);
         assertThat(answer.isGo()).as("%s", answer.objection()).isEqualTo(expected);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"FENCE_PENDING, false", "FENCED, false", "RELEASED, true"})
+    void anOperatorCannotRecoverAFencedServerBesideItsSuccessor(ServerStatus.State state, boolean expected) {
+        ServerStatus status =
+                ServerStatus.in(former("acknowledged"), Topologies.key("db1"), Topologies.key("db3"), state, NOW);
+        RecoveryGate.Facts facts = new RecoveryGate.Facts(false, List.of(), Map.of(status.key(), status));
+
+        RecoveryGate.Answer answer =
+                RecoveryGate.ask(failure("db1"), rule(ClusterFilter.ALL), Topologies.parse(HEALTHY), facts, true, NOW);
+
+        assertThat(answer.isGo()).isEqualTo(expected);
     }
 
     @Test
