@@ -41,7 +41,7 @@ public enum Gate {
     MAINTENANCE("Is the server out of maintenance?", "A server in maintenance is neither diagnosed nor recovered."),
     REPLACED(
             "Is the server still the primary?",
-            "A replaced primary is fenced: no automatic recovery makes it writable or fails it over again."),
+            "A replaced primary is fenced: no recovery makes it writable or fails it over again."),
     EARLIER_RECOVERY(
             "Has the last recovery's block period ended?",
             "The block period keeps a recurring fault from causing one failover after another. Review the"
