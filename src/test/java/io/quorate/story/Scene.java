@@ -84,8 +84,9 @@ final class Scene implements AutoCloseable {
         try {
             scene.awaitAllWell();
         } catch (AssertionError e) {
-            scene.close();
-            throw e;
+            try (scene) {
+                throw new AssertionError(e.getMessage() + "\n" + scene.watchers.timeline(0) + scene.serverLogs(), e);
+            }
         }
         return scene;
     }
