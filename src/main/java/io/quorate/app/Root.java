@@ -3,6 +3,7 @@ package io.quorate.app;
 import akka.Done;
 import akka.actor.CoordinatedShutdown;
 import akka.actor.typed.ActorRef;
+import akka.actor.typed.ActorSystem;
 import akka.actor.typed.Behavior;
 import akka.actor.typed.DispatcherSelector;
 import akka.actor.typed.javadsl.ActorContext;
@@ -27,7 +28,6 @@ import io.quorate.readmodel.ProbeSamples;
 import io.quorate.readmodel.PublishingFacts;
 import io.quorate.readmodel.ReadModel;
 import io.quorate.recovery.run.WorkInProgress;
-import io.quorate.statemachine.FleetChange;
 import io.quorate.supervision.Supervisors;
 import java.net.InetSocketAddress;
 import java.time.Duration;
@@ -217,7 +217,7 @@ final class Root {
         Leads leads = caughtUp.leads();
         if (caughtUp.isTrue()) {
             leads.target().tell(new Supervisors.Leads(leads.epoch()));
-            proposeSeeds();
+            proposeSeeds(leads.epoch());
         } else if (log.leadership().epoch() == leads.epoch()) {
             context.scheduleOnce(ASK_AGAIN, context.getSelf(), leads);
         }
@@ -275,16 +275,18 @@ final class Root {
                 .completeOnTimeout(Done.getInstance(), FINISH.toMillis(), TimeUnit.MILLISECONDS);
     }
 
-    private void proposeSeeds() {
+    private void proposeSeeds(long epoch) {
         NavigableSet<InstanceKey> seeds = new TreeSet<>();
         for (String seed : configuration.texts("DiscoverySeeds")) {
             InstanceKey.parse(seed, configuration.integer("DefaultInstancePort"))
                     .ifPresent(seeds::add);
         }
-        seeds.removeAll(log.state().fleet().known());
-        if (!seeds.isEmpty()) {
-            log.propose(new FleetChange.Discover(seeds));
-        }
+        ActorSystem<?> system = context.getSystem();
+        new DiscoverySeeds(
+                        seeds,
+                        log,
+                        retry -> system.scheduler().scheduleOnce(ASK_AGAIN, retry, system.executionContext()))
+                .propose(epoch);
     }
 
     /** Once a group was joined, its leader may be away for as long as it likes. */
