@@ -6,10 +6,10 @@ import io.quorate.sandbox.SandboxServer;
 import io.quorate.sandbox.SandboxTopology;
 import io.quorate.story.Application.Acknowledgement;
 import java.util.ArrayList;
-import java.util.HashMap;
 import java.util.List;
-import java.util.Map;
+import java.util.NavigableMap;
 import java.util.Set;
+import java.util.TreeMap;
 
 /** Checks of table contents and of what the application was told. */
 final class DataChecks {
@@ -40,13 +40,16 @@ final class DataChecks {
      * Rows that were sent to a server, and acknowledged by it, after a later primary had acknowledged its first.
      *
      * @param rows in the order of their acknowledgement
+     * @param primaries the servers that may have held the role, in order; every row of any other server is returned
      */
-    static List<Acknowledgement> byReplacedPrimaries(List<Acknowledgement> rows) {
-        Map<SandboxServer, Long> firstAt = new HashMap<>();
+    static List<Acknowledgement> byReplacedPrimaries(List<Acknowledgement> rows, List<SandboxServer> primaries) {
+        NavigableMap<Integer, Long> firstAt = new TreeMap<>();
         List<Acknowledgement> found = new ArrayList<>();
         for (Acknowledgement row : rows) {
-            long own = firstAt.computeIfAbsent(row.by(), server -> row.at());
-            if (firstAt.values().stream().anyMatch(other -> other - own > 0 && row.sentAt() - other > 0)) {
+            int turn = primaries.indexOf(row.by());
+            firstAt.putIfAbsent(turn, row.at());
+            if (turn < 0
+                    || firstAt.tailMap(turn, false).values().stream().anyMatch(later -> row.sentAt() - later > 0)) {
                 found.add(row);
             }
         }

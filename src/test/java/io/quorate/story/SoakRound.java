@@ -38,6 +38,7 @@ final class SoakRound {
     private final boolean rejoinsItself;
     private final long started = System.nanoTime();
     private final long earlierRecovery;
+    private final List<SandboxServer> primaries = new ArrayList<>();
     private Optional<Prediction> answer = Optional.empty();
     private boolean isRepaired;
 
@@ -105,7 +106,11 @@ final class SoakRound {
         }
         if (primary == old) {
             reconnectAfterRestart();
+        } else {
+            // The old primary is struck first; a replica that is struck later may have been promoted by then.
+            primaries.addAll(scene.struck());
         }
+        primaries.add(primary);
         boolean isPredictable = primary != old && scene.struck().size() == 1;
         List<SandboxServer> replicas = awaitReplicas(primary, prediction);
         Scene.await("all recoveries end", this::areRecoveriesOver);
@@ -242,7 +247,7 @@ final class SoakRound {
     }
 
     private List<Acknowledgement> secondWriterRows() {
-        return DataChecks.byReplacedPrimaries(scene.application().since(started));
+        return DataChecks.byReplacedPrimaries(scene.application().since(started), primaries);
     }
 
     /**
