@@ -1,6 +1,8 @@
 package io.quorate.mysql;
 
+import io.quorate.model.InstanceKey;
 import java.sql.SQLException;
+import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -20,9 +22,18 @@ final class ConnectLimit {
 
     private static final long LOW_SECONDS = 5;
 
-    private record Lowered(long from, long to) {}
+    record Lowered(long from, long to) {}
 
     private volatile @Nullable Lowered lowered;
+
+    private final InstanceKey server;
+    private final Map<InstanceKey, Lowered> unrestored;
+
+    /** @param unrestored changes whose connection failed before they were undone; shared by all gateways of a node */
+    ConnectLimit(InstanceKey server, Map<InstanceKey, Lowered> unrestored) {
+        this.server = server;
+        this.unrestored = unrestored;
+    }
 
     /**
      * A value that is low already stays: an operator chose it, or another call lowered it and will restore it.
@@ -35,8 +46,9 @@ final class ConnectLimit {
         if (original <= Math.max(seconds, LOW_SECONDS) || original == ServerGateway.WARY_CONNECT_SECONDS) {
             return false;
         }
-        lowered = new Lowered(original, seconds);
-        if (!assign(session, Long.toString(seconds))) {
+        Lowered change = new Lowered(original, seconds);
+        lowered = change;
+        if (!assignOrRemember(session, Long.toString(seconds), change)) {
             lowered = null;
         }
         return isLowered();
@@ -50,12 +62,34 @@ final class ConnectLimit {
     void restore(Session session) throws SQLException {
         Lowered change = lowered;
         if (change != null) {
-            String current = "@@global." + NAME;
-            assign(
-                    session,
-                    "CAST(IF(" + current + " = " + change.to() + ", " + change.from() + ", " + current
-                            + ") AS UNSIGNED)");
+            undo(session, change);
             lowered = null;
+        }
+    }
+
+    /** Undoes a change that an interrupted call left behind, on this gateway or on one that is closed by now. */
+    void restoreLeftover(Session session) throws SQLException {
+        Lowered change = unrestored.get(server);
+        if (change != null) {
+            undo(session, change);
+        }
+    }
+
+    private void undo(Session session, Lowered change) throws SQLException {
+        String current = "@@global." + NAME;
+        assignOrRemember(
+                session,
+                "CAST(IF(" + current + " = " + change.to() + ", " + change.from() + ", " + current + ") AS UNSIGNED)",
+                change);
+        unrestored.remove(server, change);
+    }
+
+    private boolean assignOrRemember(Session session, String value, Lowered change) throws SQLException {
+        try {
+            return assign(session, value);
+        } catch (SQLException e) {
+            unrestored.put(server, change);
+            throw e;
         }
     }
 

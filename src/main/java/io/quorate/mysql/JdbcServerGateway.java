@@ -25,7 +25,7 @@ final class JdbcServerGateway implements ServerGateway {
     private final ProbeScript script;
     private final InstanceReader reader;
     private final Operations operations;
-    private final ConnectLimit connectLimit = new ConnectLimit();
+    private final ConnectLimit connectLimit;
     private final BinaryLogs binaryLogs;
     private final TransactionHistory history;
     private final ChannelSettings channelSettings;
@@ -42,7 +42,9 @@ final class JdbcServerGateway implements ServerGateway {
             Accounts accounts,
             KnownPeers peers,
             RegisteredNames registered,
+            ConnectLimit connectLimit,
             Duration callLimit) {
+        this.connectLimit = connectLimit;
         this.switchboard = switchboard;
         this.settings = settings;
         this.peers = peers;
@@ -89,6 +91,7 @@ final class JdbcServerGateway implements ServerGateway {
     }
 
     private Instance probe(Line line, Deadline deadline) throws SQLException, ServerException {
+        connectLimit.restoreLeftover(line);
         Reading reading = script.run(line);
         script.backDoor().ifPresent(switchboard::learn);
         InstanceKey own = KnownAs.of(key(), settings.names().own(), reading);

@@ -9,6 +9,7 @@ import java.time.Instant;
 import java.time.InstantSource;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
 
@@ -25,6 +26,7 @@ public final class JdbcServerGateways implements ServerGateways {
     private final RegisteredNames registered;
     private final LineOpener opener;
     private final Watchdog watchdog = new Watchdog();
+    private final Map<InstanceKey, ConnectLimit.Lowered> unrestored = new ConcurrentHashMap<>();
 
     /** One account for all servers. */
     public JdbcServerGateways(Settings settings, InstantSource clock) {
@@ -145,7 +147,8 @@ public final class JdbcServerGateways implements ServerGateways {
     private ServerGateway gateway(InstanceKey key, Limits limits) {
         Switchboard switchboard = new Switchboard(
                 key, opener, watchdog, limits.read(), settings.limits().connectionLifetime());
-        return new JdbcServerGateway(switchboard, settings, accounts, peers, registered, limits.call());
+        return new JdbcServerGateway(
+                switchboard, settings, accounts, peers, registered, new ConnectLimit(key, unrestored), limits.call());
     }
 
     /**

@@ -10,6 +10,7 @@ import io.quorate.sandbox.ServerDistribution;
 import java.time.Duration;
 import java.time.InstantSource;
 import java.util.List;
+import java.util.concurrent.FutureTask;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
@@ -125,6 +126,33 @@ class ReconnectionIT {
             } finally {
                 servers.primary().resume();
             }
+        }
+    }
+
+    @Test
+    void aProbeRestoresTheLimitThatAnInterruptedCallLeftLowered() throws Exception {
+        JdbcServerGateways gateways = new JdbcServerGateways(ServerLab.settings(), InstantSource.system());
+        try (SandboxTopology servers = start(ServerDistribution.MARIADB_11_4)) {
+            SandboxServer replica = servers.server("replica1");
+            String limit = "SELECT @@global.slave_net_timeout";
+            replica.replication().stop();
+            replica.execute("SET GLOBAL slave_net_timeout = 47");
+            servers.primary().pause();
+            FutureTask<Boolean> call;
+            try (ServerGateway line = gateways.forOperations(replica.key())) {
+                call = new FutureTask<>(() -> line.reconnectReplication("", Duration.ofSeconds(30)));
+                new Thread(call).start();
+                Awaitility.await()
+                        .atMost(PATIENCE)
+                        .untilAsserted(() -> assertThat(replica.queryOne(limit)).contains("30"));
+            }
+            assertThat(call).failsWithin(PATIENCE);
+            assertThat(replica.queryOne(limit)).contains("30");
+
+            try (ServerGateway prober = gateways.forProbing(replica.key())) {
+                prober.probe();
+            }
+            assertThat(replica.queryOne(limit)).contains("47");
         }
     }
 
