@@ -111,7 +111,7 @@ public record Witness(Member replica, Testimony testimony) {
         return testimony == Testimony.CONNECTED
                 && replica.instance()
                         .flatMap(i -> i.channel())
-                        .map(this::losesNothing)
+                        .map(Witness::losesNothing)
                         .orElse(false);
     }
 
@@ -121,15 +121,14 @@ public record Witness(Member replica, Testimony testimony) {
                 .flatMap(Instance::channel)
                 .filter(channel -> channel.ioThread() == ThreadState.CONNECTING
                         && channel.ioError().isLostConnection())
-                .filter(channel -> channel.gtidMode() != ReplicationChannel.Positioning.MARIADB_GTID
-                        || channel.sqlThread().isRunning())
+                .filter(Witness::losesNothing)
                 .isPresent();
     }
 
-    /** MariaDB may drop relay logs when the thread starts anew with GTID; then all of them must be applied. */
-    private boolean losesNothing(ReplicationChannel channel) {
+    /** With GTIDs, MariaDB purges its relay logs when a thread starts while both are stopped. */
+    private static boolean losesNothing(ReplicationChannel channel) {
         return channel.gtidMode() != ReplicationChannel.Positioning.MARIADB_GTID
-                || (channel.sqlThread().isRunning() && channel.isSqlThreadUpToDate());
+                || channel.sqlThread().isRunning();
     }
 
     Evidence evidence(InstanceKey source) {

@@ -100,9 +100,11 @@ final class ReplicaReconnect {
                         .orElse(ForcedReconnect.Result.INCONCLUSIVE);
     }
 
-    /** An operator stopped it since the last probe; or DNS is down, and the replica could not connect to a healthy source. */
+    /** A thread stopped since the last probe; or DNS is down, and the replica could not connect to a healthy source. */
     private boolean mustBeLeftAlone(ReplicationChannel now) {
-        return now.ioThread() == ThreadState.STOPPED || gateways.isUnresolved(replica.key());
+        boolean wouldPurgeRelayLogs = now.gtidMode() == ReplicationChannel.Positioning.MARIADB_GTID
+                && !now.sqlThread().isRunning();
+        return wouldPurgeRelayLogs || now.ioThread() == ThreadState.STOPPED || gateways.isUnresolved(replica.key());
     }
 
     private void stop() throws ServerException {
