@@ -143,12 +143,23 @@ final class ProbeScript {
         seldomAnswers.forEach(answers::putIfAbsent);
         isReplica = !answers.getOrDefault(Part.CHANNELS, List.of()).isEmpty();
         hasBacklog = answers.getOrDefault(Part.CHANNELS, List.of()).stream().anyMatch(ProbeScript::hasBacklog);
+        if (hasBacklog && !parts.contains(Part.WAITING_APPLIERS)) {
+            answers.putAll(askWhyBehind(session, blocked));
+        }
         return new Reading(
                 current.version(),
                 answers,
                 userQueries.ask(session, blocked),
                 uptime(),
                 refusesClients || session.isThroughBackDoor());
+    }
+
+    /** A new backlog is explained in the same probe, or readiness could name a locked replica until the next one. */
+    private Map<Part, List<Row>> askWhyBehind(Session session, List<String> blocked) throws SQLException {
+        Part part = Part.WAITING_APPLIERS;
+        return forms.containsKey(part) && !isRefused(part) && !blocked.contains(form(part))
+                ? ask(session, List.of(part))
+                : Map.of();
     }
 
     private List<String> blocked(Session session) throws SQLException {

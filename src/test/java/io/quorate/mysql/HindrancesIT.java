@@ -163,6 +163,11 @@ class HindrancesIT {
                     assertThat(seen.hindrances().appliersWaitFor()).startsWith("Waiting for ");
                 });
                 assertThat(line.clients().blockage(true)).contains(Blockage.APPLIER_WAITING);
+                try (ServerGateway fresh = ServerLab.probing(replica.key())) {
+                    assertThat(fresh.probe().hindrances().appliersWaitFor())
+                            .as("the first probe that sees the backlog")
+                            .isNotEmpty();
+                }
             }
             Awaitility.await()
                     .atMost(PATIENCE)
