@@ -9,12 +9,15 @@ import io.quorate.model.ClusterFilter;
 import io.quorate.model.InstanceKey;
 import io.quorate.model.RecoveryKind;
 import io.quorate.model.RecoveryRecord;
+import io.quorate.model.ServerStatus;
 import io.quorate.model.Topologies;
 import io.quorate.operations.plan.OperationPolicy;
 import io.quorate.operations.run.FakeServer;
+import io.quorate.operations.run.StatusWriter;
 import io.quorate.readmodel.PastRecoveries;
 import io.quorate.recovery.plan.RecoveryPolicy;
 import java.time.Duration;
+import java.time.InstantSource;
 import java.util.Optional;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
@@ -102,6 +105,15 @@ class CoPrimaryTest {
         Incident other = incident(drawing, true);
         new PastRecoveries(other.log).recovered(RecoveryKind.CO_PRIMARY, "db2", "db1");
         new PastRecoveries(other.log).recovered(RecoveryKind.CO_PRIMARY, "db1", "db2");
+        assertThat(other.recover(other.forced(Optional.empty())))
+                .as("db1 is fenced")
+                .isInstanceOf(Ended.NotAttempted.class);
+        ServerStatus fenced =
+                other.log.state().recoveries().servers().of(key("db1")).orElseThrow();
+        new StatusWriter(other.log, InstantSource.system())
+                .commit(fenced, ServerStatus.Event.RELEASED, "")
+                .toCompletableFuture()
+                .join();
         assertThat(result(other.recover(other.forced(Optional.empty()))).successor())
                 .as("the dead one had taken over again")
                 .isEmpty();
