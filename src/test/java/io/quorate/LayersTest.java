@@ -13,99 +13,50 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.stream.Collectors;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 
-/** The house: which room may look into which (docs/internals/architecture.md). A room that is missing here may import nothing. */
+/** The import rules of docs/internals/architecture.md. */
 class LayersTest {
 
-    /** Rooms by name, longest match first: {@code recovery.plan} is not {@code recovery.run}. */
-    private static final Map<String, Set<String>> MAY_IMPORT = Map.ofEntries(
-            Map.entry("model", Set.of()),
-            Map.entry("metrics", Set.of()),
-            Map.entry("analysis", Set.of("model")),
-            Map.entry("operations.plan", Set.of("model")),
-            Map.entry("recovery.plan", Set.of("model", "analysis", "operations.plan")),
-            Map.entry("raft.core", Set.of()),
-            Map.entry("statemachine", Set.of("model")),
-            Map.entry("policy", Set.of("model", "analysis", "operations.plan", "recovery.plan", "statemachine")),
-            Map.entry("mysql", Set.of("model")),
-            Map.entry("backend", Set.of("model")),
-            Map.entry("journal", Set.of()),
-            Map.entry("kv", Set.of("model")),
-            Map.entry("hooks", Set.of("model")),
-            Map.entry("sandbox", Set.of("model")),
-            Map.entry("log", Set.of("model", "statemachine", "metrics", "raft.core", "raft.actor", "journal")),
-            Map.entry("raft.actor", Set.of("raft.core", "metrics", "journal")),
-            Map.entry("probing", Set.of("model", "mysql", "metrics")),
-            Map.entry(
-                    "operations.run",
-                    Set.of("model", "operations.plan", "mysql", "metrics", "statemachine", "log", "audit")),
-            Map.entry("audit", Set.of("model", "statemachine", "log")),
-            Map.entry(
-                    "recovery.run",
-                    Set.of(
-                            "model",
-                            "analysis",
-                            "operations.plan",
-                            "recovery.plan",
-                            "policy",
-                            "statemachine",
-                            "hooks",
-                            "kv",
-                            "mysql",
-                            "operations.run",
-                            "log",
-                            "audit",
-                            "metrics")),
-            Map.entry("readmodel", Set.of("model", "analysis", "statemachine", "backend", "metrics", "log")),
-            Map.entry(
-                    "supervision",
-                    Set.of(
-                            "model",
-                            "metrics",
-                            "analysis",
-                            "operations.plan",
-                            "recovery.plan",
-                            "policy",
-                            "statemachine",
-                            "mysql",
-                            "backend",
-                            "hooks",
-                            "probing",
-                            "recovery.run",
-                            "operations.run",
-                            "readmodel",
-                            "audit",
-                            "log")),
-            Map.entry(
-                    "api",
-                    Set.of(
-                            "model",
-                            "analysis",
-                            "operations.plan",
-                            "recovery.plan",
-                            "policy",
-                            "statemachine",
-                            "readmodel",
-                            "log")),
-            Map.entry(
-                    "http",
-                    Set.of(
-                            "model",
-                            "policy",
-                            "analysis",
-                            "statemachine",
-                            "operations.plan",
-                            "operations.run",
-                            "api",
-                            "metrics",
-                            "readmodel",
-                            "log",
-                            "audit")),
-            Map.entry("client", Set.of("api")),
-            Map.entry("cli", Set.of("api", "client")),
-            Map.entry("dashboard", Set.of("api", "readmodel", "metrics")));
+    /** Packages that depend on no other and that every layer may use, except the client. */
+    private static final Set<String> COMMON = Set.of("model", "concurrent", "tls");
+
+    /** Layers that connect the others, and so may import any of them. */
+    private static final Set<String> WIRING = Set.of("app", "demo");
+
+    /** Each layer with the layers that it may import. The longest name that matches a package applies. */
+    private static final Map<String, Set<String>> MAY_IMPORT = """
+            analysis:
+            operations.plan:
+            recovery.plan: analysis operations.plan
+            raft.core:
+            statemachine:
+            policy: analysis operations.plan recovery.plan statemachine
+            log: statemachine raft.core raft.actor journal
+            raft.actor: raft.core journal
+            probing: mysql
+            audit: statemachine log
+            operations: operations.plan mysql statemachine log audit
+            recovery.run: analysis operations.plan recovery.plan policy statemachine hooks kv mysql operations log audit
+            readmodel: analysis statemachine log
+            supervision: analysis operations.plan recovery.plan policy statemachine mysql hooks probing recovery.run \
+            operations readmodel audit log
+            discovery: statemachine log readmodel supervision
+            publishing: statemachine readmodel
+            publishing.external: publishing config hooks kv log readmodel recovery.run statemachine
+            api: analysis operations.plan recovery.plan policy statemachine readmodel log
+            service: analysis operations.plan recovery.plan policy statemachine operations api readmodel log audit publishing
+            service.local: service config analysis operations.plan operations recovery.plan recovery.run supervision \
+            readmodel log statemachine publishing
+            readiness: service config api analysis operations.plan operations recovery.plan policy supervision readmodel \
+            log statemachine
+            http: service policy analysis statemachine operations.plan operations api readmodel log audit publishing
+            cli: client
+            """.lines()
+            .map(line -> List.of(line.split("[: ]+")))
+            .collect(Collectors.toMap(words -> words.get(0), Set::copyOf));
 
     private static final List<String> PURE =
             List.of("model", "analysis", "operations.plan", "recovery.plan", "raft.core", "statemachine", "policy");
@@ -124,11 +75,11 @@ class LayersTest {
     void importsOnlyWhatTheTableAllows() {
         Set<String> violations = new TreeSet<>();
         for (JavaClass origin : classes) {
-            String room = roomOf(origin.getPackageName());
+            String layer = layerOf(origin.getPackageName());
             for (Dependency dependency : origin.getDirectDependenciesFromSelf()) {
-                String target = roomOf(dependency.getTargetClass().getPackageName());
-                if (!target.isEmpty() && !target.equals(room) && !isAllowed(room, target)) {
-                    violations.add(room + " must not import " + target + ": " + origin.getName() + " -> "
+                String target = layerOf(dependency.getTargetClass().getPackageName());
+                if (!target.isEmpty() && !target.equals(layer) && !isAllowed(layer, target)) {
+                    violations.add(layer + " must not import " + target + ": " + origin.getName() + " -> "
                             + dependency.getTargetClass().getName());
                 }
             }
@@ -136,17 +87,20 @@ class LayersTest {
         assertThat(violations).isEmpty();
     }
 
-    private static boolean isAllowed(String room, String target) {
-        if (room.equals("app")) {
+    private static boolean isAllowed(String layer, String target) {
+        if (WIRING.contains(layer)) {
             return true;
         }
-        if (room.equals("config")) {
-            return !target.equals("app");
+        if (layer.equals("config")) {
+            return !WIRING.contains(target);
         }
-        return MAY_IMPORT.getOrDefault(room, Set.of()).contains(target);
+        if (COMMON.contains(target) && !COMMON.contains(layer)) {
+            return !Set.of("client", "cli", "raft.core").contains(layer);
+        }
+        return MAY_IMPORT.getOrDefault(layer, Set.of()).contains(target);
     }
 
-    private static String roomOf(String packageName) {
+    private static String layerOf(String packageName) {
         if (!packageName.startsWith("io.quorate.")) {
             return "";
         }
@@ -156,29 +110,43 @@ class LayersTest {
     }
 
     @Test
-    void roomsAreFreeOfCycles() {
+    void packagesAreFreeOfCycles() {
         SlicesRuleDefinition.slices()
-                .matching("io.quorate.(*)..")
+                .matching("io.quorate.(**)")
                 .should()
                 .beFreeOfCycles()
-                .allowEmptyShould(true)
-                .check(withoutNestedRooms());
-    }
-
-    /** {@code operations} and {@code recovery} have two floors each; the table above keeps those apart. */
-    private static JavaClasses withoutNestedRooms() {
-        return classes.that(com.tngtech.archunit.base.DescribedPredicate.describe(
-                "one room per first name",
-                c -> !c.getPackageName().startsWith("io.quorate.operations")
-                        && !c.getPackageName().startsWith("io.quorate.recovery")));
+                .check(classes);
     }
 
     @Test
-    void pureRoomsAskNoClockDiceOrConsole() {
-        for (String room : PURE) {
+    void serverJarNeedsNoDemoCode() {
+        String[] demoJar = {"io.quorate.demo..", "io.quorate.sandbox.."};
+        noClasses()
+                .that()
+                .resideOutsideOfPackages(demoJar)
+                .should()
+                .dependOnClassesThat()
+                .resideInAnyPackage(demoJar)
+                .check(classes);
+    }
+
+    @Test
+    void servicesKnowNoHttpTypes() {
+        noClasses()
+                .that()
+                .resideInAPackage("io.quorate.service..")
+                .should()
+                .dependOnClassesThat()
+                .resideInAPackage("akka.http..")
+                .check(classes);
+    }
+
+    @Test
+    void pureLayersUseNoClockRandomnessOrIo() {
+        for (String layer : PURE) {
             noClasses()
                     .that()
-                    .resideInAPackage("io.quorate." + room + "..")
+                    .resideInAPackage("io.quorate." + layer + "..")
                     .should()
                     .callMethod(java.time.Instant.class, "now")
                     .orShould()
@@ -189,19 +157,25 @@ class LayersTest {
                     .callMethod(System.class, "nanoTime")
                     .orShould()
                     .accessClassesThat()
-                    .resideInAnyPackage("java.sql..", "java.net..", "java.nio.file..", "org.slf4j..", "akka..")
+                    .resideInAnyPackage(
+                            "java.sql..",
+                            "java.net..",
+                            "java.nio.file..",
+                            "org.slf4j..",
+                            "akka..",
+                            "io.quorate.concurrent..",
+                            "io.quorate.tls..")
                     .allowEmptyShould(true)
                     .check(classes);
         }
     }
 
     @Test
-    void akkaLivesOnlyOnItsFloors() {
+    void adaptersAndClientsUseNoAkka() {
         noClasses()
                 .that()
                 .resideInAnyPackage(
                         "io.quorate.mysql..",
-                        "io.quorate.backend..",
                         "io.quorate.kv..",
                         "io.quorate.hooks..",
                         "io.quorate.sandbox..",

@@ -1,10 +1,19 @@
 package io.quorate.app;
 
-import io.quorate.app.raft.RaftCommand;
+import io.quorate.app.command.AccessTokenCommand;
+import io.quorate.app.command.CheckConfigCommand;
+import io.quorate.app.command.HooksCommand;
+import io.quorate.app.command.KvCommand;
+import io.quorate.app.command.LegacyArguments;
+import io.quorate.app.command.LocalCommand;
+import io.quorate.app.command.RaftCommand;
+import io.quorate.app.command.ServerCommand;
+import io.quorate.app.command.WarmUpCommand;
+import io.quorate.app.process.ErrorText;
+import io.quorate.app.process.Version;
 import io.quorate.cli.ServerProgram;
-import io.quorate.config.FileTrouble;
-import java.nio.file.FileSystemException;
 import java.util.List;
+import java.util.Optional;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
 
@@ -21,7 +30,6 @@ import picocli.CommandLine.Command;
             AccessTokenCommand.class,
             CheckConfigCommand.class,
             HooksCommand.class,
-            DemoCommand.class,
             WarmUpCommand.class,
             CommandLine.HelpCommand.class
         },
@@ -41,10 +49,10 @@ public final class Main implements Runnable {
     /** Exit code 0 for success, 1 for a failure that was told, 2 for a command line that makes no sense. */
     public static void main(String[] arguments) {
         List<String> words = List.of(arguments);
-        System.exit(ServerProgram.isMeant(words) ? OneCommand.run(words, System.err) : execute(words));
+        System.exit(ServerProgram.isMeant(words) ? LocalCommand.run(words, System.err) : execute(words));
     }
 
-    static int execute(List<String> words) {
+    public static int execute(List<String> words) {
         CommandLine line = commandLine();
         boolean isAboutOld = words.size() == 2
                 && words.get(0).equals("help")
@@ -55,22 +63,31 @@ public final class Main implements Runnable {
             return CommandLine.ExitCode.OK;
         }
         try {
-            return line.execute(FlagsFirst.translated(words).toArray(String[]::new));
+            return line.execute(LegacyArguments.translated(words).toArray(String[]::new));
         } catch (IllegalArgumentException e) {
             System.err.println("quorate: " + e.getMessage());
             return CommandLine.ExitCode.USAGE;
         }
     }
 
-    static CommandLine commandLine() {
-        return new CommandLine(new Main())
-                .setCaseInsensitiveEnumValuesAllowed(true)
-                .setExecutionExceptionHandler(Main::tell);
+    public static CommandLine commandLine() {
+        CommandLine line = new CommandLine(new Main());
+        demoCommand().ifPresent(line::addSubcommand);
+        return line.setCaseInsensitiveEnumValuesAllowed(true).setExecutionExceptionHandler(Main::tell);
+    }
+
+    /** The demo has its own jar, which a server does not load. */
+    private static Optional<Class<?>> demoCommand() {
+        try {
+            return Optional.of(Class.forName("io.quorate.demo.DemoCommand"));
+        } catch (ClassNotFoundException absent) {
+            return Optional.empty();
+        }
     }
 
     private static int tell(Exception failure, CommandLine command, CommandLine.ParseResult result) {
         if (!isEnding()) {
-            command.getErr().println("quorate: " + sentence(failure));
+            command.getErr().println("quorate: " + ErrorText.of(failure));
         }
         return command.getCommandSpec().exitCodeOnExecutionException();
     }
@@ -85,19 +102,6 @@ public final class Main implements Runnable {
         } catch (IllegalStateException shuttingDown) {
             return true;
         }
-    }
-
-    /** What a person needs of an exception: its message, or its kind when it has none. */
-    static String sentence(Throwable failure) {
-        Throwable cause = failure;
-        while (cause instanceof java.util.concurrent.CompletionException && cause.getCause() != null) {
-            cause = cause.getCause();
-        }
-        if (cause instanceof FileSystemException trouble && trouble.getFile() != null) {
-            return FileTrouble.sentence(trouble);
-        }
-        String message = cause.getMessage();
-        return message == null || message.isBlank() ? cause.getClass().getSimpleName() : message;
     }
 
     @Override

@@ -20,13 +20,13 @@ import java.util.Optional;
 import java.util.zip.GZIPOutputStream;
 
 /** What a handler answers with. Immutable, so a rendered answer may be kept and sent many times. */
-final class Answer {
+public final class Answer {
 
-    static final ContentType JSON = MediaTypes.customWithOpenCharset("application", "json", Map.of(), true)
+    public static final ContentType JSON = MediaTypes.customWithOpenCharset("application", "json", Map.of(), true)
             .toContentType(HttpCharsets.UTF_8);
 
     /** For answers that another time may be others, in seconds: about an election. */
-    static final HttpHeader RETRY_SOON = RawHeader.create("Retry-After", "1");
+    public static final HttpHeader RETRY_SOON = RawHeader.create("Retry-After", "1");
 
     /** Smaller bodies fit into one packet anyway. */
     private static final int WORTH_COMPRESSING = 1024;
@@ -41,11 +41,11 @@ final class Answer {
     }
 
     /** Bare JSON, status 200. */
-    static Answer bare(Json.Body body) {
+    public static Answer bare(Json.Body body) {
         return withStatus(200, body);
     }
 
-    static Answer withStatus(int status, Json.Body body) {
+    public static Answer withStatus(int status, Json.Body body) {
         return new Answer(
                 HttpResponse.create().withStatus(code(status)).withEntity(HttpEntities.create(JSON, Json.bytes(body))),
                 "");
@@ -57,63 +57,63 @@ final class Answer {
     }
 
     /** The envelope with {@code OK}, status 200. */
-    static Answer ok(String message, Json.Body details) {
+    public static Answer ok(String message, Json.Body details) {
         return bare(Envelope.ok(message, details)).saying(message);
     }
 
     /** The envelope with {@code ERROR}, status 500: old clients know no other. */
-    static Answer error(String message) {
+    public static Answer error(String message) {
         return error(message, Json.nothing());
     }
 
-    static Answer error(String message, Json.Body details) {
+    public static Answer error(String message, Json.Body details) {
         return withStatus(500, Envelope.error(message, details)).saying(message);
     }
 
     /** The envelope with {@code ERROR}, status 503: this node cannot change anything now, another time it may. */
-    static Answer unavailable(String message) {
+    public static Answer unavailable(String message) {
         return withStatus(503, Envelope.error(message)).saying(message).withHeader(RETRY_SOON);
     }
 
-    Answer withHeader(HttpHeader header) {
+    public Answer withHeader(HttpHeader header) {
         return new Answer(response.addHeader(header), message);
     }
 
     /** A document of version 2, status 200, with a sentence for those who take down what was done. */
-    static Answer json(byte[] document, String sentence) {
+    public static Answer json(byte[] document, String sentence) {
         return new Answer(HttpResponse.create().withEntity(HttpEntities.create(JSON, document)), sentence);
     }
 
     /** Anything else, e.g. a stream. */
-    static Answer raw(HttpResponse response) {
+    public static Answer raw(HttpResponse response) {
         return new Answer(response, "");
     }
 
     /** The same with a sentence for those who take down what was done. */
-    Answer saying(String sentence) {
+    public Answer saying(String sentence) {
         return new Answer(response, sentence);
     }
 
     /** The same with other bytes. */
-    Answer withBody(byte[] body) {
+    public Answer withBody(byte[] body) {
         return new Answer(response.withEntity(HttpEntities.create(JSON, body)), message);
     }
 
     /** The sentence in its envelope; empty where there is none. */
-    String message() {
+    public String message() {
         return message;
     }
 
-    boolean isOk() {
+    public boolean isOk() {
         return response.status().isSuccess();
     }
 
-    HttpResponse response() {
+    public HttpResponse response() {
         return response;
     }
 
     /** The same for a client that understands gzip; made once. */
-    HttpResponse compressed() {
+    public HttpResponse compressed() {
         if (compressed.isEmpty()) {
             compressed = Optional.of(compress());
         }

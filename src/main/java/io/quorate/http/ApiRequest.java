@@ -13,10 +13,10 @@ import java.util.Optional;
 import java.util.regex.Pattern;
 
 /** A request that matched an endpoint: path parameters decoded, query on demand. */
-final class ApiRequest {
+public final class ApiRequest {
 
     /** Rows of a list that has pages. */
-    static final int PAGE_SIZE = 20;
+    public static final int PAGE_SIZE = 20;
 
     private static final long LAST_PAGE = 1_000_000;
 
@@ -31,7 +31,7 @@ final class ApiRequest {
     private volatile Optional<InstanceKey> subject = Optional.empty();
     private volatile Optional<Query> query = Optional.empty();
 
-    ApiRequest(HttpRequest http, Map<String, String> path, Caller caller, String id) {
+    public ApiRequest(HttpRequest http, Map<String, String> path, Caller caller, String id) {
         this.http = http;
         this.path = path;
         this.caller = caller;
@@ -39,7 +39,7 @@ final class ApiRequest {
     }
 
     /** A parameter of the endpoint's own pattern. */
-    String path(String name) {
+    public String path(String name) {
         String value = path.get(name);
         if (value == null) {
             throw new IllegalStateException("the endpoint has no path parameter " + name);
@@ -48,27 +48,27 @@ final class ApiRequest {
     }
 
     /** All parameters of the endpoint's own pattern. */
-    Map<String, String> path() {
+    public Map<String, String> path() {
         return path;
     }
 
-    boolean has(String name) {
+    public boolean has(String name) {
         return path.containsKey(name);
     }
 
     /** The first value of that name in the query, trimmed; empty text when it is missing. */
-    String query(String name) {
+    public String query(String name) {
         return parsedQuery().get(name).map(String::strip).orElse("");
     }
 
     /** What is asked for shall only be shown. */
-    boolean isDryRun() {
+    public boolean isDryRun() {
         return parsedQuery().getAll("dryRun").stream()
                 .anyMatch(value -> value.strip().equals("true"));
     }
 
     /** Refuses a misspelt dry run, which would otherwise be carried out. */
-    void requireClearDryRun() {
+    public void requireClearDryRun() {
         for (Pair<String, String> parameter : parsedQuery().toList()) {
             if (DRY_RUN.matcher(parameter.first()).matches()
                     && !OFF.matcher(parameter.second()).matches()
@@ -80,7 +80,7 @@ final class ApiRequest {
     }
 
     /** Only that shall be done which a dry run showed under this id. */
-    Optional<String> planId() {
+    public Optional<String> planId() {
         return Optional.of(query("planId")).filter(id -> !id.isEmpty());
     }
 
@@ -100,24 +100,24 @@ final class ApiRequest {
     }
 
     /** A whole number in the path. */
-    long integer(String name) {
+    public long integer(String name) {
         return asInteger(path(name))
                 .orElseThrow(() -> new BadRequest("Invalid " + name + ": '" + path(name) + "' is not a whole number"));
     }
 
-    Optional<Long> asInteger(String text) {
+    public Optional<Long> asInteger(String text) {
         return INTEGER.matcher(text).matches() ? Optional.of(Long.parseLong(text)) : Optional.empty();
     }
 
     /**
      * What makes a repeated request known as such: {@code X-Request-Id} or {@code Idempotency-Key}, else one made here.
      */
-    String id() {
+    public String id() {
         return id;
     }
 
     /** Itself, to be known again when it is repeated. */
-    RequestBook.Request repeatable(String what) {
+    public RequestBook.Request repeatable(String what) {
         return RequestBook.Request.of(
                 id,
                 what,
@@ -126,25 +126,25 @@ final class ApiRequest {
     }
 
     /** The page that is asked for; one that is no number, or negative, is the first one. */
-    long page() {
+    public long page() {
         long page = has("page") ? asInteger(path("page")).orElse(0L) : 0;
         return Math.max(0, Math.min(page, LAST_PAGE));
     }
 
     /** The server it is about, once that was found out. */
-    Optional<InstanceKey> subject() {
+    public Optional<InstanceKey> subject() {
         return subject;
     }
 
-    void isAbout(InstanceKey key) {
+    public void isAbout(InstanceKey key) {
         subject = Optional.of(key);
     }
 
-    HttpRequest http() {
+    public HttpRequest http() {
         return http;
     }
 
-    Caller caller() {
+    public Caller caller() {
         return caller;
     }
 }

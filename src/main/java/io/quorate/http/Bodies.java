@@ -6,25 +6,26 @@ import akka.http.javadsl.model.HttpRequest;
 import akka.http.scaladsl.model.EntityStreamSizeException;
 import akka.stream.Materializer;
 import akka.util.ByteString;
+import io.quorate.service.Failures;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 
 /** What comes behind the headers of a request. */
-final class Bodies {
+public final class Bodies {
 
     private static final long LONGEST_WAIT_MILLIS = 10_000;
 
     private Bodies() {}
 
     /** For a request whose body nobody will read: else its connection stands still. */
-    static void discard(HttpRequest request, ActorSystem<?> system) {
+    public static void discard(HttpRequest request, ActorSystem<?> system) {
         if (!(request.entity() instanceof HttpEntity.Strict)) {
             request.discardEntityBytes(system);
         }
     }
 
     /** The whole body; fails with {@link TooLong} beyond that many bytes. */
-    static CompletionStage<ByteString> read(HttpRequest request, int most, ActorSystem<?> system) {
+    public static CompletionStage<ByteString> read(HttpRequest request, int most, ActorSystem<?> system) {
         if (request.entity() instanceof HttpEntity.Strict strict) {
             return strict.getData().size() > most
                     ? CompletableFuture.failedFuture(new TooLong(most))
@@ -40,7 +41,7 @@ final class Bodies {
     }
 
     /** A body that is longer than it may be. */
-    static final class TooLong extends RuntimeException {
+    public static final class TooLong extends RuntimeException {
         private static final long serialVersionUID = 1L;
 
         TooLong(int most) {

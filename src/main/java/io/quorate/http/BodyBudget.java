@@ -7,6 +7,7 @@ import akka.http.scaladsl.model.EntityStreamSizeException;
 import akka.stream.Materializer;
 import akka.util.ByteString;
 import io.quorate.log.LogUnavailable;
+import io.quorate.service.Failures;
 import java.io.ByteArrayOutputStream;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
@@ -17,7 +18,7 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Function;
 
 /** Bounds the bytes of request bodies from their arrival until their answer. Thread-safe. */
-final class BodyBudget {
+public final class BodyBudget {
 
     private static final Duration TIMEOUT = Duration.ofSeconds(10);
 
@@ -26,14 +27,15 @@ final class BodyBudget {
     private final long limit;
     private final AtomicLong used = new AtomicLong();
 
-    BodyBudget(ActorSystem<?> system, long limit) {
+    public BodyBudget(ActorSystem<?> system, long limit) {
         this.materializer = HttpThreads.materializer(system);
         this.threads = HttpThreads.requests(system);
         this.limit = limit;
     }
 
     /** Fails with {@link Bodies.TooLong} past {@code maxBytes}, and with {@link LogUnavailable} past the budget. */
-    <T> CompletionStage<T> read(HttpRequest request, int maxBytes, Function<ByteString, CompletionStage<T>> handler) {
+    public <T> CompletionStage<T> read(
+            HttpRequest request, int maxBytes, Function<ByteString, CompletionStage<T>> handler) {
         Body body = new Body();
         CompletionStage<T> answer;
         if (request.entity() instanceof HttpEntity.Strict strict

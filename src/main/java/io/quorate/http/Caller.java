@@ -6,4 +6,4 @@ package io.quorate.http;
  * @param user empty when the authentication method knows no names
  * @param mayWrite whether this caller may change anything on this node
  */
-record Caller(String user, boolean mayWrite) {}
+public record Caller(String user, boolean mayWrite) {}

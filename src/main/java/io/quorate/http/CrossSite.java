@@ -13,9 +13,9 @@ import java.util.stream.Stream;
  * Recognises requests that a browser sends on behalf of another origin. The check uses only headers that a page cannot
  * forge without a CORS preflight, which a node never grants. Followers forward these headers, {@code Host} included.
  */
-final class CrossSite {
+public final class CrossSite {
 
-    static final String REFUSAL =
+    public static final String REFUSAL =
             "Refused a browser request that does not come from this node's web UI; nothing was changed."
                     + " Use the web UI or a script, or add the page's origin to HTTPAllowedOrigins";
 
@@ -24,13 +24,13 @@ final class CrossSite {
     private final boolean allowsAll;
     private final List<String> allowed;
 
-    CrossSite(List<String> allowedOrigins) {
+    public CrossSite(List<String> allowedOrigins) {
         this.allowsAll = allowedOrigins.contains("*");
         this.allowed =
                 allowedOrigins.stream().flatMap(url -> originOf(url).stream()).toList();
     }
 
-    boolean forbidsChange(HttpRequest request) {
+    public boolean forbidsChange(HttpRequest request) {
         Optional<String> site = header(request, "Sec-Fetch-Site");
         Optional<String> stated = header(request, "Origin");
         if (allowsAll || (site.isEmpty() && stated.isEmpty() && !isBrowser(request))) {
@@ -45,7 +45,7 @@ final class CrossSite {
     }
 
     /** A sign-in link carries its own secret and may be followed from any site, but not embedded there. */
-    boolean forbidsSignIn(HttpRequest request) {
+    public boolean forbidsSignIn(HttpRequest request) {
         return !header(request, "Sec-Fetch-Dest").orElse("document").equals("document") && forbidsChange(request);
     }
 

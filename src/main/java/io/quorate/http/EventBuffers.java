@@ -31,7 +31,7 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>Thread-safe. Publishers only enqueue; events are rendered on HTTP threads, outside the lock.
  */
-final class EventBuffers {
+public final class EventBuffers {
 
     private static final Duration HEARTBEAT = Duration.ofSeconds(5);
 
@@ -47,13 +47,13 @@ final class EventBuffers {
     private final Set<Client> clients = new HashSet<>();
     private long used;
 
-    EventBuffers(long limit, Executor threads) {
+    public EventBuffers(long limit, Executor threads) {
         this.limit = limit;
         this.threads = threads;
     }
 
     /** A stream for one client; {@code onStart} runs before the greeting is sent. */
-    HttpResponse open(
+    public HttpResponse open(
             ByteString greeting, Supplier<ByteString> heartbeat, Consumer<Client> onStart, Consumer<Client> onEnd) {
         Client client = new Client(heartbeat);
         Source<ByteString, ?> body = Source.<Client, ByteString>unfoldAsync(
@@ -74,7 +74,7 @@ final class EventBuffers {
     }
 
     /** Includes dropped clients whose connection is still open. */
-    synchronized int connections() {
+    public synchronized int connections() {
         return clients.size();
     }
 
@@ -121,7 +121,7 @@ final class EventBuffers {
     }
 
     /** One connection. Its fields are guarded by the enclosing instance. */
-    final class Client {
+    public final class Client {
         private final Supplier<ByteString> heartbeat;
         private Deque<Event> queue = new ArrayDeque<>();
         private CompletableFuture<Boolean> wakeUp = CompletableFuture.completedFuture(true);
@@ -133,7 +133,7 @@ final class EventBuffers {
             this.heartbeat = heartbeat;
         }
 
-        boolean offer(String event) {
+        public boolean offer(String event) {
             return offer(event, event.length(), () -> ByteString.fromString(event));
         }
 
@@ -142,7 +142,7 @@ final class EventBuffers {
          * @param size counted until the event is rendered
          * @return false if the client has left or was dropped
          */
-        boolean offer(Object key, int size, Supplier<ByteString> renderer) {
+        public boolean offer(Object key, int size, Supplier<ByteString> renderer) {
             synchronized (EventBuffers.this) {
                 if (isClosed) {
                     return false;
@@ -159,7 +159,7 @@ final class EventBuffers {
         }
 
         /** Ends the stream after the queued events. */
-        void close() {
+        public void close() {
             synchronized (EventBuffers.this) {
                 isClosed = true;
                 wakeUp.complete(true);

@@ -8,23 +8,23 @@ import akka.stream.Materializer;
 import java.util.concurrent.Executor;
 
 /** The dispatchers of HTTP work, which shares no thread with Raft, probes or recoveries. */
-final class HttpThreads {
+public final class HttpThreads {
 
     private static final String REQUESTS = "quorate.http";
 
     private HttpThreads() {}
 
-    static Executor requests(ActorSystem<?> system) {
+    public static Executor requests(ActorSystem<?> system) {
         return system.dispatchers().lookup(DispatcherSelector.fromConfig(REQUESTS));
     }
 
-    static Executor blocking(ActorSystem<?> system) {
+    public static Executor blocking(ActorSystem<?> system) {
         return system.dispatchers().lookup(DispatcherSelector.fromConfig("quorate.http-io"));
     }
 
     /** Runs TLS, parsing and handlers; ends with the actor system. */
     @SuppressWarnings("deprecation") // Akka 2.8 has no other way to give a materializer a dispatcher.
-    static Materializer materializer(ActorSystem<?> system) {
+    public static Materializer materializer(ActorSystem<?> system) {
         return ActorMaterializer.create(
                 ActorMaterializerSettings.create(system.classicSystem()).withDispatcher(REQUESTS),
                 system.classicSystem(),

@@ -9,12 +9,12 @@ import java.util.List;
  * A path cut at its slashes, each element decoded afterwards, so that an encoded slash stays inside its element. Empty
  * elements stay, and fit no parameter; only one slash at the end is tolerated.
  */
-final class PathElements {
+public final class PathElements {
 
     private PathElements() {}
 
     /** @param encoded as sent, with one slash at the beginning */
-    static List<String> of(String encoded) {
+    public static List<String> of(String encoded) {
         List<String> elements = new ArrayList<>();
         int start = 1;
         while (start < encoded.length()) {
@@ -27,7 +27,7 @@ final class PathElements {
     }
 
     /** In a path a plus sign is a plus sign. */
-    static String decoded(String element) {
+    public static String decoded(String element) {
         return element.indexOf('%') < 0
                 ? element
                 : URLDecoder.decode(element.replace("+", "%2B"), StandardCharsets.UTF_8);

@@ -9,9 +9,9 @@ import java.util.UUID;
  * The ids of requests: a change that is asked for again under the same id takes effect once. The header is {@code
  * X-Request-Id}, or {@code Idempotency-Key}.
  */
-final class RequestIds {
+public final class RequestIds {
 
-    static final String HEADER = "X-Request-Id";
+    public static final String HEADER = "X-Request-Id";
     private static final String OTHER_HEADER = "Idempotency-Key";
 
     /** The log takes 128; what is asked for stands behind the id. */
@@ -20,7 +20,7 @@ final class RequestIds {
     private RequestIds() {}
 
     /** The one the client chose; empty when it chose none. */
-    static Optional<String> chosen(HttpRequest request) {
+    public static Optional<String> chosen(HttpRequest request) {
         Optional<String> id = header(request, HEADER).or(() -> header(request, OTHER_HEADER));
         id.filter(text -> text.isEmpty() || text.length() > LONGEST).ifPresent(text -> {
             throw new BadRequest(HEADER + ": " + text.length() + " characters, expected 1 to " + LONGEST);
@@ -29,7 +29,7 @@ final class RequestIds {
     }
 
     /** The client's, or a new one. */
-    static String of(HttpRequest request) {
+    public static String of(HttpRequest request) {
         return chosen(request).orElseGet(() -> UUID.randomUUID().toString());
     }
 

@@ -114,7 +114,7 @@ public record Settings(
         }
 
         /** What holds of the listener: nothing on a socket. */
-        Optional<Encryption> encryptionOfListener() {
+        public Optional<Encryption> encryptionOfListener() {
             return socket.isPresent() ? Optional.empty() : encryption;
         }
     }
@@ -147,7 +147,7 @@ public record Settings(
     }
 
     /** The path of the status check with all that stands before it. */
-    String statusPath() {
+    public String statusPath() {
         return statusEndpoint.equals(STATUS) ? urlPrefix + STATUS : statusEndpoint;
     }
 

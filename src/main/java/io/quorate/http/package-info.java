@@ -4,10 +4,10 @@
  * and written as {@code api} says.
  *
  * <p>Holds no rule of the domain, reaches no database and no MySQL server; what it wants done there it asks of the
- * ports {@link io.quorate.http.DiscoveryCommands}, {@link io.quorate.http.RecoveryCommands} and
- * {@link io.quorate.http.HostNames}.
+ * ports {@link io.quorate.service.port.DiscoveryCommands}, {@link io.quorate.service.port.RecoveryCommands} and
+ * {@link io.quorate.publishing.HostNames}.
  *
- * <p>Read {@link io.quorate.http.ApiRoutes} first, which lists the areas, then {@link io.quorate.http.EndpointTable}.
+ * <p>Read {@link io.quorate.http.server.ApiRoutes} first, which lists the areas, then {@link io.quorate.http.routing.EndpointTable}.
  */
 @NullMarked
 package io.quorate.http;

@@ -1,5 +1,14 @@
 package io.quorate.journal;
 
+import io.quorate.journal.store.AtomicEvents;
+import io.quorate.journal.store.EventRow;
+import io.quorate.journal.store.EventTable;
+import io.quorate.journal.store.JournalDamagedException;
+import io.quorate.journal.store.JournalStore;
+import io.quorate.journal.store.Schema;
+import io.quorate.journal.store.Session;
+import io.quorate.journal.store.StoreSettings;
+import io.quorate.journal.store.StreamState;
 import java.sql.SQLException;
 import java.util.List;
 import java.util.Optional;

@@ -5,6 +5,9 @@ import akka.persistence.AtomicWrite;
 import akka.persistence.PersistentRepr;
 import akka.persistence.journal.japi.AsyncWriteJournal;
 import com.typesafe.config.Config;
+import io.quorate.journal.store.AtomicEvents;
+import io.quorate.journal.store.Schema;
+import io.quorate.journal.store.StoreSettings;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
@@ -21,9 +24,6 @@ import scala.concurrent.Future;
  * tried again.
  */
 public final class JdbcJournal extends AsyncWriteJournal {
-
-    /** Longest persistence id in UTF-8 bytes; MySQL's key column has this length. */
-    static final int MAX_ID_BYTES = 1000;
 
     private final AsyncStore store;
     private final PayloadCodec codec;
@@ -47,9 +47,9 @@ public final class JdbcJournal extends AsyncWriteJournal {
 
     private static void requireShort(String persistenceId) {
         int bytes = persistenceId.getBytes(StandardCharsets.UTF_8).length;
-        if (bytes > MAX_ID_BYTES) {
+        if (bytes > Schema.MAX_ID_BYTES) {
             throw new IllegalArgumentException("The persistence id '" + persistenceId.substring(0, 50) + "…' has "
-                    + bytes + " bytes; the journal takes at most " + MAX_ID_BYTES + ".");
+                    + bytes + " bytes; the journal takes at most " + Schema.MAX_ID_BYTES + ".");
         }
     }
 

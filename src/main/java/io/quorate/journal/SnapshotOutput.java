@@ -1,5 +1,7 @@
 package io.quorate.journal;
 
+import io.quorate.journal.store.Checksum;
+import io.quorate.journal.store.SnapshotTable;
 import java.io.OutputStream;
 
 /** Stores the bytes of one snapshot as chunks, a few per transaction. Blocks while a transaction runs. For one thread. */

@@ -1,5 +1,10 @@
 package io.quorate.journal;
 
+import io.quorate.journal.store.Checksum;
+import io.quorate.journal.store.EventTable;
+import io.quorate.journal.store.SnapshotRange;
+import io.quorate.journal.store.SnapshotRow;
+import io.quorate.journal.store.SnapshotTable;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;

@@ -1,5 +1,6 @@
 package io.quorate.journal;
 
+import io.quorate.journal.store.StreamState;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Optional;

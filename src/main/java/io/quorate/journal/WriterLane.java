@@ -1,5 +1,7 @@
 package io.quorate.journal;
 
+import io.quorate.journal.store.AtomicEvents;
+import io.quorate.journal.store.JournalException;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;

@@ -3,6 +3,7 @@ package io.quorate.mysql;
 import io.quorate.model.BinlogCoordinates;
 import io.quorate.model.gtid.GtidSet;
 import io.quorate.mysql.binlog.RawEvent;
+import io.quorate.mysql.sql.ServerException;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Predicate;

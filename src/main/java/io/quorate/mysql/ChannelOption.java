@@ -1,6 +1,8 @@
 package io.quorate.mysql;
 
 import io.quorate.model.ServerVersion;
+import io.quorate.mysql.sql.Row;
+import io.quorate.mysql.sql.SqlText;
 import java.util.EnumMap;
 import java.util.List;
 import java.util.Map;
@@ -60,7 +62,7 @@ public enum ChannelOption {
         return type == Type.HOST_SPECIFIC;
     }
 
-    boolean existsIn(ServerVersion version) {
+    public boolean existsIn(ServerVersion version) {
         boolean isMySql = !version.isMariaDb();
         return switch (this) {
             case TLS_VERSION, RETRY_COUNT -> isMySql;
@@ -72,7 +74,7 @@ public enum ChannelOption {
     }
 
     /** The options that these rows set for a channel. Flags are 0 or 1. */
-    static Map<ChannelOption, String> read(List<Row> rows, String channel) {
+    public static Map<ChannelOption, String> read(List<Row> rows, String channel) {
         Map<ChannelOption, String> values = new EnumMap<>(ChannelOption.class);
         for (Row row : rows) {
             if (row.textOrEmpty("channel_name", "connection_name").equalsIgnoreCase(channel)) {
@@ -91,7 +93,7 @@ public enum ChannelOption {
     }
 
     /** @param prefix {@code SOURCE_} or {@code MASTER_} */
-    static String assignments(String prefix, Map<ChannelOption, String> values) {
+    public static String assignments(String prefix, Map<ChannelOption, String> values) {
         return values.entrySet().stream()
                 .sorted(Map.Entry.comparingByKey())
                 .map(entry -> entry.getKey().assignment(prefix, entry.getValue()))

@@ -1,5 +1,6 @@
 package io.quorate.mysql;
 
+import io.quorate.mysql.sql.ServerException;
 import java.time.Duration;
 import java.util.Map;
 import java.util.Optional;

@@ -2,6 +2,7 @@ package io.quorate.mysql;
 
 import io.quorate.model.Blockage;
 import io.quorate.model.BusyClient;
+import io.quorate.mysql.sql.ServerException;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;

@@ -1,6 +1,7 @@
 package io.quorate.mysql;
 
 import io.quorate.model.InstanceKey;
+import io.quorate.mysql.sql.ServerException;
 import java.util.Optional;
 
 /**

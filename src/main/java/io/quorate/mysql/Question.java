@@ -28,7 +28,7 @@ public enum Question {
     }
 
     /** Whether the answer of an earlier probe still holds when the query fails once; a lag does not. */
-    boolean outlivesFailure() {
+    public boolean outlivesFailure() {
         return this != LAG;
     }
 }

@@ -6,6 +6,7 @@ import io.quorate.model.InstanceKey;
 import io.quorate.model.ScheduledEvents;
 import io.quorate.model.SemiSyncSettings;
 import io.quorate.model.gtid.GtidSet;
+import io.quorate.mysql.sql.ServerException;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;

@@ -35,19 +35,19 @@ public record SourceChange(
         MARIADB_GTID
     }
 
-    SourceChange withHeartbeat(Optional<String> seconds) {
+    public SourceChange withHeartbeat(Optional<String> seconds) {
         return new SourceChange(source, positioning, coordinates, seconds);
     }
 
     /** An assignment of CHANGE, or nothing. */
-    String heartbeatOption(String prefix) {
+    public String heartbeatOption(String prefix) {
         return heartbeat
                 .map(seconds -> ", " + prefix + "HEARTBEAT_PERIOD = " + seconds)
                 .orElse("");
     }
 
     /** The coordinates of a change that cannot do without. */
-    BinlogCoordinates neededCoordinates() {
+    public BinlogCoordinates neededCoordinates() {
         return coordinates.orElseThrow(() -> new IllegalArgumentException("No coordinates given: " + this));
     }
 }

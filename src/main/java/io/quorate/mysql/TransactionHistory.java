@@ -2,6 +2,7 @@ package io.quorate.mysql;
 
 import io.quorate.model.gtid.Gtid;
 import io.quorate.model.gtid.GtidSet;
+import io.quorate.mysql.sql.ServerException;
 import java.util.Optional;
 
 /**

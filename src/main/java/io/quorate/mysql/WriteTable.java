@@ -22,22 +22,22 @@ public record WriteTable(String schema, String name) {
      * Writes nothing on a server that is closed for writes, also for an account that may write there: the server closes
      * only between statements. Newer MariaDB servers answer with a word.
      */
-    String write() {
+    public String write() {
         return "INSERT INTO " + this + " (id, written_at) SELECT 1, NOW(6) FROM DUAL"
                 + " WHERE CONCAT(@@global.read_only) IN ('0', 'OFF') ON DUPLICATE KEY UPDATE written_at = NOW(6)";
     }
 
     /** One row for each write that has not ended, of whatever node. */
-    String unfinished() {
+    public String unfinished() {
         return "SELECT state, time FROM information_schema.processlist WHERE info LIKE 'INSERT INTO " + this
                 + "%' AND id <> CONNECTION_ID() ORDER BY time DESC";
     }
 
-    String createSchema() {
+    public String createSchema() {
         return "CREATE DATABASE IF NOT EXISTS `" + schema + "`";
     }
 
-    String create() {
+    public String create() {
         return "CREATE TABLE IF NOT EXISTS " + this
                 + " (id INT PRIMARY KEY, written_at DATETIME(6) NOT NULL) ENGINE = InnoDB";
     }

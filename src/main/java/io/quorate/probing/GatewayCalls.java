@@ -2,8 +2,8 @@ package io.quorate.probing;
 
 import io.quorate.model.Instance;
 import io.quorate.model.ProbeFailure;
-import io.quorate.mysql.ServerException;
 import io.quorate.mysql.ServerGateway;
+import io.quorate.mysql.sql.ServerException;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;

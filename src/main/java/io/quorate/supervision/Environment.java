@@ -5,7 +5,7 @@ import io.quorate.policy.ClusterPolicy;
 import io.quorate.probing.Fleet;
 import io.quorate.readmodel.ReadModel;
 import io.quorate.readmodel.ViewPublisher;
-import io.quorate.recovery.run.Surroundings;
+import io.quorate.recovery.run.RecoveryServices;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.function.Supplier;
@@ -24,7 +24,7 @@ public record Environment(
         ActorRef<Fleet.Command> fleet,
         ViewPublisher views,
         ReadModel readModel,
-        Surroundings recovery,
+        RecoveryServices recovery,
         Supplier<Duration> changelogRetention,
         Instant startedAt) {
 

@@ -7,13 +7,13 @@ import io.quorate.model.ServerStatus;
 import io.quorate.model.ServerStatus.Event;
 import io.quorate.model.ServerStatus.Mark;
 import io.quorate.model.ServerStatus.State;
-import io.quorate.mysql.ServerException;
 import io.quorate.mysql.ServerGateway;
+import io.quorate.mysql.sql.ServerException;
+import io.quorate.operations.executor.ForcedReadOnly;
+import io.quorate.operations.executor.LeaderLease;
 import io.quorate.operations.plan.EventHandover;
-import io.quorate.operations.run.ForcedClosing;
 import io.quorate.operations.run.StatusWriter;
-import io.quorate.operations.run.Tenure;
-import io.quorate.recovery.run.Surroundings;
+import io.quorate.recovery.run.RecoveryServices;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
@@ -35,19 +35,19 @@ final class FenceCheck {
     private static final Duration PROBE_LIMIT = Duration.ofSeconds(2);
     private static final Duration READ_ONLY_LIMIT = Duration.ofSeconds(5);
 
-    private final Surroundings with;
+    private final RecoveryServices with;
     private final ServerStatus status;
     private final InstanceKey key;
-    private final Tenure tenure;
+    private final LeaderLease tenure;
     private final Map<InstanceKey, Optional<Instance>> probed = new HashMap<>();
     private final FenceRules rules;
 
     /** @param isUnreachable servers that are not worth waiting for */
-    FenceCheck(Surroundings with, ServerStatus status, Predicate<InstanceKey> isUnreachable) {
+    FenceCheck(RecoveryServices with, ServerStatus status, Predicate<InstanceKey> isUnreachable) {
         this.with = with;
         this.status = status;
         this.key = status.key();
-        this.tenure = Tenure.now(with.log());
+        this.tenure = LeaderLease.now(with.log());
         this.rules = new FenceRules(
                 status,
                 other -> isUnreachable.test(other) ? Optional.empty() : probed.computeIfAbsent(other, this::probe));
@@ -70,7 +70,8 @@ final class FenceCheck {
             return nothing();
         }
         try (ServerGateway gateway = with.gateways().forOperations(key)) {
-            ForcedClosing.close(gateway, with.gateways().forOperations(key), true, READ_ONLY_LIMIT, with.operationIo());
+            ForcedReadOnly.close(
+                    gateway, with.gateways().forOperations(key), true, READ_ONLY_LIMIT, with.operationIo());
             disableEvents(gateway, server);
         }
         return commit(

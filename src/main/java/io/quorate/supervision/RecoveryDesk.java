@@ -23,7 +23,7 @@ import io.quorate.recovery.plan.adjustment.Adjustment;
 import io.quorate.recovery.run.Abandonment;
 import io.quorate.recovery.run.Assignment;
 import io.quorate.recovery.run.Ended;
-import io.quorate.recovery.run.Recovery;
+import io.quorate.recovery.run.actor.Recovery;
 import io.quorate.recovery.run.takeover.InheritedTakeover;
 import io.quorate.statemachine.RecoveryHistory;
 import java.time.Duration;

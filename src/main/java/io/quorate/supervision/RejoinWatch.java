@@ -15,7 +15,7 @@ import io.quorate.operations.run.OperationReport;
 import io.quorate.operations.run.OperationRequest;
 import io.quorate.operations.run.StatusWriter;
 import io.quorate.recovery.plan.RecoveryPolicy.OnReturn;
-import io.quorate.recovery.run.Surroundings;
+import io.quorate.recovery.run.RecoveryServices;
 import io.quorate.statemachine.RecoveryChange.RecordSteps;
 import io.quorate.statemachine.RecoveryHistory;
 import io.quorate.supervision.Returnees.Returnee;
@@ -64,7 +64,7 @@ public final class RejoinWatch {
     /** A node that was started a moment ago has not seen everybody yet who may lend an account. */
     private static final Duration SETTLED_AFTER = Duration.ofSeconds(30);
 
-    private final Surroundings with;
+    private final RecoveryServices with;
     private final Function<InstanceKey, Optional<Member>> view;
     private final Operator operator;
     private final Duration within;
@@ -86,7 +86,7 @@ public final class RejoinWatch {
      * @param within how long after its recovery a server is awaited; zero for not at all
      */
     public RejoinWatch(
-            Surroundings with, Function<InstanceKey, Optional<Member>> view, Operator operator, Duration within) {
+            RecoveryServices with, Function<InstanceKey, Optional<Member>> view, Operator operator, Duration within) {
         this.with = with;
         this.view = view;
         this.operator = operator;

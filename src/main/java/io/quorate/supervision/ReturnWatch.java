@@ -9,8 +9,8 @@ import io.quorate.model.ServerStatus;
 import io.quorate.model.ServerStatus.Event;
 import io.quorate.model.ServerStatus.Mark;
 import io.quorate.model.ServerStatus.State;
-import io.quorate.mysql.ServerException;
-import io.quorate.recovery.run.Surroundings;
+import io.quorate.mysql.sql.ServerException;
+import io.quorate.recovery.run.RecoveryServices;
 import io.quorate.statemachine.FleetState;
 import io.quorate.statemachine.Formats;
 import io.quorate.statemachine.RecoveryChange;
@@ -45,7 +45,7 @@ public final class ReturnWatch {
 
     private static final Duration UPTIME_PRECISION = Duration.ofMillis(1500);
 
-    private final Surroundings with;
+    private final RecoveryServices with;
     private final Duration within;
     private final Consumer<Set<InstanceKey>> lookout;
     private final Map<InstanceKey, Observation> observations = new ConcurrentHashMap<>();
@@ -70,7 +70,7 @@ public final class ReturnWatch {
      *     is set read-only
      * @param lookout receives the fenced servers whenever that set changes
      */
-    public ReturnWatch(Surroundings with, Duration within, Consumer<Set<InstanceKey>> lookout) {
+    public ReturnWatch(RecoveryServices with, Duration within, Consumer<Set<InstanceKey>> lookout) {
         this.with = with;
         this.within = within;
         this.lookout = lookout;

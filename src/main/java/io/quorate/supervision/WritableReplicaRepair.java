@@ -13,7 +13,7 @@ import io.quorate.operations.plan.Situation;
 import io.quorate.operations.plan.server.SwitchReadOnly;
 import io.quorate.operations.run.OperationReport;
 import io.quorate.operations.run.OperationRequest;
-import io.quorate.recovery.run.Surroundings;
+import io.quorate.recovery.run.RecoveryServices;
 import io.quorate.statemachine.ClusterState;
 import java.time.Duration;
 import java.time.Instant;
@@ -34,13 +34,15 @@ public final class WritableReplicaRepair {
     private static final Logger LOG = LoggerFactory.getLogger(WritableReplicaRepair.class);
     private static final Duration RETRY_DELAY = Duration.ofSeconds(10);
 
-    private final Surroundings with;
+    private final RecoveryServices with;
     private final Function<InstanceKey, Optional<Topology>> topologies;
     private final RejoinWatch.Operator operator;
     private final Map<InstanceKey, Instant> notBefore = new HashMap<>();
 
     public WritableReplicaRepair(
-            Surroundings with, Function<InstanceKey, Optional<Topology>> topologies, RejoinWatch.Operator operator) {
+            RecoveryServices with,
+            Function<InstanceKey, Optional<Topology>> topologies,
+            RejoinWatch.Operator operator) {
         this.with = with;
         this.topologies = topologies;
         this.operator = operator;

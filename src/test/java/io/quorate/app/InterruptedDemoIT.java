@@ -2,6 +2,7 @@ package io.quorate.app;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.quorate.app.process.Folders;
 import io.quorate.cluster.LaidOutClasses;
 import io.quorate.sandbox.SandboxFolders;
 import io.quorate.sandbox.ServerDistribution;

@@ -1,6 +1,9 @@
 package io.quorate.app;
 
 import com.fasterxml.jackson.databind.ObjectMapper;
+import io.quorate.app.node.Node;
+import io.quorate.app.process.Folders;
+import io.quorate.app.process.NodeMode;
 import io.quorate.config.Configuration;
 import io.quorate.config.ConfigurationLoader;
 import io.quorate.config.LiveConfiguration;
@@ -73,17 +76,17 @@ public final class LocalNode implements AutoCloseable {
         LoadResult result = read();
         Configuration configuration = result.configuration()
                 .orElseThrow(() -> new IllegalArgumentException(result.errors().toString()));
-        return Node.start(new LiveConfiguration(configuration, this::read), Duties.ALL);
+        return Node.start(new LiveConfiguration(configuration, this::read), NodeMode.ALL);
     }
 
     /** Writes these settings into its file besides; nothing is read before somebody asks for it. */
-    void edit(Map<String, ?> changed) throws IOException {
+    public void edit(Map<String, ?> changed) throws IOException {
         settings.putAll(changed);
         JSON.writeValue(file().toFile(), settings);
     }
 
     /** As SIGHUP does. */
-    void reload() {
+    public void reload() {
         node.reload();
     }
 

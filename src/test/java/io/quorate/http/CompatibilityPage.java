@@ -1,6 +1,7 @@
 package io.quorate.http;
 
 import akka.http.javadsl.model.HttpMethods;
+import io.quorate.http.routing.EndpointTable;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.UncheckedIOException;

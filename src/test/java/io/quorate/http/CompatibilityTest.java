@@ -2,6 +2,8 @@ package io.quorate.http;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.quorate.http.server.ApiRoutes;
+import io.quorate.http.server.SharedResources;
 import io.quorate.log.FakeGroup;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -20,8 +22,8 @@ class CompatibilityTest {
     private static CompatibilityPage page() {
         try (TestNode node = new TestNode(FakeGroup.ofThree())) {
             Settings settings = Settings.onLoopback(0);
-            return new CompatibilityPage(
-                    ApiRoutes.table(node.system, node.ports, settings, Lasting.of(node.system, settings, node.ports)));
+            return new CompatibilityPage(ApiRoutes.table(
+                    node.system, node.ports, settings, SharedResources.of(node.system, settings, node.ports)));
         }
     }
 

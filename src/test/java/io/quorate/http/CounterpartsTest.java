@@ -2,6 +2,9 @@ package io.quorate.http;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.quorate.http.routing.EndpointTable;
+import io.quorate.http.server.ApiRoutes;
+import io.quorate.http.server.SharedResources;
 import io.quorate.log.FakeGroup;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -31,7 +34,8 @@ class CounterpartsTest {
     private static List<EndpointTable.Endpoint> table() {
         try (TestNode node = new TestNode(FakeGroup.ofThree())) {
             Settings settings = Settings.onLoopback(0);
-            return ApiRoutes.table(node.system, node.ports, settings, Lasting.of(node.system, settings, node.ports))
+            return ApiRoutes.table(
+                            node.system, node.ports, settings, SharedResources.of(node.system, settings, node.ports))
                     .endpoints();
         }
     }

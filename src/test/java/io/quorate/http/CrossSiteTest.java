@@ -3,6 +3,10 @@ package io.quorate.http;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import akka.http.javadsl.model.HttpMethods;
+import io.quorate.http.routing.EndpointTable;
+import io.quorate.http.server.ApiRoutes;
+import io.quorate.http.server.HttpServer;
+import io.quorate.http.server.SharedResources;
 import io.quorate.log.FakeGroup;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -90,7 +94,7 @@ class CrossSiteTest {
                 "DELETE /hraftd/key/k",
                 "POST /hraftd/raft/join",
                 "GET /web/access-token?publicToken=a"));
-        ApiRoutes.table(node.system, node.ports, SETTINGS, Lasting.of(node.system, SETTINGS, node.ports))
+        ApiRoutes.table(node.system, node.ports, SETTINGS, SharedResources.of(node.system, SETTINGS, node.ports))
                 .endpoints()
                 .stream()
                 .filter(EndpointTable.Endpoint::changes)

@@ -19,7 +19,7 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 
 /** Holds answers against the OpenAPI document of the node that gave them; fields that it does not name are errors. */
-final class Described {
+public final class Described {
 
     private static final ObjectMapper MAPPER = new ObjectMapper();
     private static final String BASE = "/api/v2";
@@ -28,7 +28,7 @@ final class Described {
     private final Map<JsonNode, Schema> compiled = new HashMap<>();
     private final SchemaRegistry registry = SchemaRegistry.withDefaultDialect(SpecificationVersion.DRAFT_2020_12);
 
-    Described(JsonNode document) {
+    public Described(JsonNode document) {
         this.document = document.deepCopy();
         this.document.path("components").path("schemas").forEach(Described::close);
     }
@@ -40,7 +40,7 @@ final class Described {
     }
 
     /** Fails unless that is an answer which the document allows. */
-    void check(String method, String target, int status, String contentType, String body) {
+    public void check(String method, String target, int status, String contentType, String body) {
         JsonNode response = response(method, target, status);
         assertThat(response.isMissingNode())
                 .as("%s %s may answer %s: %s", method, target, status, body)

@@ -4,7 +4,7 @@ import java.util.List;
 import java.util.Random;
 
 /** Request targets made of real endpoints and of what does not belong there. */
-final class HostileRequests {
+public final class HostileRequests {
 
     private static final List<String> ENDPOINTS = List.of(
             "instance",
@@ -128,11 +128,11 @@ final class HostileRequests {
 
     private final Random random;
 
-    HostileRequests(Random random) {
+    public HostileRequests(Random random) {
         this.random = random;
     }
 
-    String next() {
+    public String next() {
         StringBuilder target = new StringBuilder(random.nextInt(20) == 0 ? "/" : "/api/").append(one(ENDPOINTS));
         int parts = random.nextInt(6);
         for (int i = 0; i < parts; i++) {

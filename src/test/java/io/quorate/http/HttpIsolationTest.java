@@ -2,6 +2,9 @@ package io.quorate.http;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.quorate.http.server.HttpServer;
+import io.quorate.service.port.ConfigReloader;
+import io.quorate.service.port.Ports;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -17,8 +20,8 @@ class HttpIsolationTest {
     void stuckRequestsLeaveTheDefaultDispatcherFree() throws InterruptedException {
         int threads = Math.min(64, Math.max(4, Runtime.getRuntime().availableProcessors()));
         Semaphore entered = new Semaphore(0);
-        CompletableFuture<Reloading.Outcome> release = new CompletableFuture<>();
-        Reloading stuck = () -> {
+        CompletableFuture<ConfigReloader.Outcome> release = new CompletableFuture<>();
+        ConfigReloader stuck = () -> {
             entered.release();
             return CompletableFuture.completedFuture(release.join());
         };
@@ -45,7 +48,7 @@ class HttpIsolationTest {
             assertThat(CompletableFuture.runAsync(() -> {}, node.system.executionContext()))
                     .succeedsWithin(Duration.ofSeconds(20));
         } finally {
-            release.complete(new Reloading.Outcome(true, ""));
+            release.complete(new ConfigReloader.Outcome(true, ""));
             clients.forEach(RawClient::close);
         }
     }

@@ -3,6 +3,9 @@ package io.quorate.http;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import io.quorate.http.routing.EndpointTable;
+import io.quorate.http.server.ApiRoutes;
+import io.quorate.http.server.SharedResources;
 import io.quorate.log.FakeGroup;
 import java.util.ArrayList;
 import java.util.HashSet;
@@ -36,8 +39,8 @@ class OpenApiTest {
 
     private static Set<String> served() {
         Settings settings = Settings.onLoopback(0);
-        EndpointTable table =
-                ApiRoutes.table(node.system, node.ports, settings, Lasting.of(node.system, settings, node.ports));
+        EndpointTable table = ApiRoutes.table(
+                node.system, node.ports, settings, SharedResources.of(node.system, settings, node.ports));
         Set<String> served = new TreeSet<>();
         for (EndpointTable.Endpoint endpoint : table.endpoints()) {
             if (endpoint.isNew()) {

@@ -5,6 +5,7 @@ import akka.actor.typed.javadsl.Behaviors;
 import com.typesafe.config.Config;
 import com.typesafe.config.ConfigFactory;
 import io.quorate.audit.Audit;
+import io.quorate.http.server.HttpServer;
 import io.quorate.log.RaftLog;
 import io.quorate.raft.actor.AkkaSettings;
 import io.quorate.raft.actor.Peer;
@@ -17,6 +18,9 @@ import io.quorate.readmodel.LiveReadModel;
 import io.quorate.readmodel.NodeFacts;
 import io.quorate.readmodel.ProbeSamples;
 import io.quorate.sandbox.FreePort;
+import io.quorate.service.port.LocalMember;
+import io.quorate.service.port.OperationCommands;
+import io.quorate.service.port.Ports;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
@@ -128,7 +132,7 @@ final class RaftNodes implements AutoCloseable {
                 operations.of(system, log, address),
                 new TestNode.FakeNames(),
                 clock,
-                Optional.of(new GroupSeat(log, address, address, 10_008, Optional.empty())),
+                Optional.of(new LocalMember(log, address, address, 10_008, Optional.empty())),
                 Audit.NONE);
         return HttpServer.start(system, Settings.onLoopback(httpPort), ports);
     }

@@ -12,11 +12,11 @@ import java.nio.charset.StandardCharsets;
 import java.util.function.Predicate;
 
 /** Sends what no well-behaved HTTP client would, over a socket. */
-final class RawClient implements AutoCloseable {
+public final class RawClient implements AutoCloseable {
 
     private final Socket socket;
 
-    RawClient(InetSocketAddress address) {
+    public RawClient(InetSocketAddress address) {
         try {
             socket = new Socket(address.getAddress(), address.getPort());
             socket.setSoTimeout(60_000);
@@ -25,7 +25,7 @@ final class RawClient implements AutoCloseable {
         }
     }
 
-    RawClient send(String text) {
+    public RawClient send(String text) {
         try {
             OutputStream out = socket.getOutputStream();
             out.write(text.getBytes(StandardCharsets.UTF_8));
@@ -37,7 +37,7 @@ final class RawClient implements AutoCloseable {
     }
 
     /** All that arrives until the text is long enough for the reader, or the server closes. */
-    String readUntil(Predicate<String> enough) {
+    public String readUntil(Predicate<String> enough) {
         ByteArrayOutputStream got = new ByteArrayOutputStream();
         byte[] buffer = new byte[8192];
         try {
@@ -57,7 +57,7 @@ final class RawClient implements AutoCloseable {
     }
 
     /** Whether the server closes before it has sent that many bytes. */
-    boolean endsWithin(long bytes) {
+    public boolean endsWithin(long bytes) {
         try {
             return socket.getInputStream().skip(bytes) < bytes;
         } catch (IOException e) {
@@ -66,7 +66,7 @@ final class RawClient implements AutoCloseable {
     }
 
     /** Until the server closes. */
-    String readAll() {
+    public String readAll() {
         return readUntil(text -> false);
     }
 

@@ -3,6 +3,7 @@ package io.quorate.http;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import io.quorate.http.auth.AuthenticatorTest;
 import io.quorate.readmodel.SampleServers;
 import io.quorate.statemachine.RegistrationChange;
 import java.util.List;
@@ -117,7 +118,7 @@ class RegisteredThingsTest {
                 "set-heuristic-domain-instance/shop"
             })
     void onlyForWhoMayWrite(String path) {
-        try (TestNode readOnly = new TestNode(GateTest.readOnly())) {
+        try (TestNode readOnly = new TestNode(AuthenticatorTest.readOnly())) {
             TestNode.Seen seen = readOnly.get("/api/" + path);
             assertThat(seen.status()).isEqualTo(500);
             assertThat(seen.json().get("Message").asText()).isEqualTo("Unauthorized");

@@ -11,12 +11,13 @@ import io.quorate.log.RaftLog;
 import io.quorate.model.Topologies;
 import io.quorate.model.Topology;
 import io.quorate.operations.plan.OperationPolicy;
+import io.quorate.operations.query.ServerQueries;
 import io.quorate.operations.run.FakeServers;
 import io.quorate.operations.run.OperationReport;
 import io.quorate.operations.run.OperationRequest;
+import io.quorate.operations.run.OperationServices;
 import io.quorate.operations.run.Operations;
-import io.quorate.operations.run.ServerQuestions;
-import io.quorate.operations.run.Workshop;
+import io.quorate.service.port.OperationCommands;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.net.URI;
@@ -83,7 +84,7 @@ class RepeatedOperationIT {
     }
 
     private OperationCommands operations(ActorSystem<Void> system, RaftLog log, String address) {
-        Workshop workshop = new Workshop(
+        OperationServices workshop = new OperationServices(
                 address,
                 log,
                 servers,
@@ -110,7 +111,7 @@ class RepeatedOperationIT {
             }
 
             @Override
-            public ServerQuestions questions() {
+            public ServerQueries questions() {
                 return NONE.questions();
             }
         };

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import akka.http.javadsl.model.HttpRequest;
 import akka.http.javadsl.model.headers.RawHeader;
+import io.quorate.http.v1.SqlLike;
 import java.net.URLEncoder;
 import java.nio.charset.StandardCharsets;
 import java.util.List;

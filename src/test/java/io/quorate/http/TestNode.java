@@ -9,19 +9,21 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.typesafe.config.ConfigFactory;
 import io.quorate.analysis.AnalysisSettings;
-import io.quorate.app.foresight.LiveForesight;
-import io.quorate.app.foresight.NamedFilters;
 import io.quorate.audit.Audit;
 import io.quorate.audit.AuditTrail;
+import io.quorate.http.server.RootHandler;
 import io.quorate.log.FakeGroup;
 import io.quorate.model.ClusterFilter;
 import io.quorate.model.InstanceKey;
 import io.quorate.model.Observation;
 import io.quorate.model.ProbeFailure;
 import io.quorate.operations.plan.OperationPolicy;
+import io.quorate.operations.query.ServerQueries;
 import io.quorate.operations.run.OperationReport;
 import io.quorate.operations.run.OperationRequest;
-import io.quorate.operations.run.ServerQuestions;
+import io.quorate.publishing.HostNames;
+import io.quorate.readiness.LiveReadiness;
+import io.quorate.readiness.NamedFilters;
 import io.quorate.readmodel.ClusterNaming;
 import io.quorate.readmodel.FakeLog;
 import io.quorate.readmodel.LiveReadModel;
@@ -31,6 +33,13 @@ import io.quorate.readmodel.SampleServers;
 import io.quorate.recovery.plan.FailoverRanking;
 import io.quorate.recovery.plan.RecoveryPolicy;
 import io.quorate.recovery.plan.outlook.Outlooks;
+import io.quorate.service.port.DiscoveryCommands;
+import io.quorate.service.port.LocalMember;
+import io.quorate.service.port.OperationCommands;
+import io.quorate.service.port.Ports;
+import io.quorate.service.port.ReadinessQueries;
+import io.quorate.service.port.RecoveryCommands;
+import io.quorate.service.port.TakeoverCommands;
 import io.quorate.statemachine.FleetChange;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -54,24 +63,24 @@ import java.util.concurrent.TimeoutException;
 import java.util.function.Consumer;
 
 /** A node with two clusters and a fixed clock, but without servers: requests go straight to the front door. */
-final class TestNode implements AutoCloseable {
+public final class TestNode implements AutoCloseable {
 
-    static final Instant NOW = SampleServers.NOW;
+    public static final Instant NOW = SampleServers.NOW;
     private static final Instant STARTED = NOW.minusSeconds(60);
     private static final ObjectMapper MAPPER = new ObjectMapper();
 
-    final FakeLog log = new FakeLog();
-    final ActorSystem<Void> system = ActorSystem.create(
+    public final FakeLog log = new FakeLog();
+    public final ActorSystem<Void> system = ActorSystem.create(
             Behaviors.empty(),
             "http-test",
             ConfigFactory.parseString("akka.loglevel = WARNING").withFallback(ConfigFactory.load()));
-    final LiveReadModel readModel = new LiveReadModel(
+    public final LiveReadModel readModel = new LiveReadModel(
             log,
             ClusterNaming.NONE,
             () -> new NodeFacts("node1", "ab".repeat(32), "0.1", "quorate.db", startedAt(), trouble()),
             new ProbeSamples(Duration.ofMinutes(2)),
             InstantSource.fixed(NOW));
-    final FakeRecovery recovery = new FakeRecovery(new LiveForesight(
+    final FakeRecovery recovery = new FakeRecovery(new LiveReadiness(
             readModel,
             cluster -> new Outlooks.Rules(RecoveryPolicy.DEFAULT, AnalysisSettings.DEFAULT),
             () -> new NamedFilters(
@@ -79,47 +88,47 @@ final class TestNode implements AutoCloseable {
                     Map.of(),
                     Map.of()),
             InstantSource.fixed(NOW)));
-    final FakeOperations operations = new FakeOperations();
-    final Ports ports;
-    private final FrontDoor door;
+    public final FakeOperations operations = new FakeOperations();
+    public final Ports ports;
+    private final RootHandler door;
     private final Instant startedAt;
     private volatile Optional<String> trouble = Optional.empty();
 
-    TestNode() {
+    public TestNode() {
         this(Settings.onLoopback(0));
     }
 
-    TestNode(Settings settings) {
+    public TestNode(Settings settings) {
         this(settings, Optional.empty(), false, STARTED);
     }
 
     /** A member of a group, at 10.0.0.1:10008. */
-    TestNode(FakeGroup group) {
+    public TestNode(FakeGroup group) {
         this(group, STARTED);
     }
 
     private TestNode(FakeGroup group, Instant startedAt) {
         this(
                 Settings.onLoopback(0),
-                Optional.of(new GroupSeat(group, "0.0.0.0:10008", "10.0.0.1:10008", 10008, Optional.empty())),
+                Optional.of(new LocalMember(group, "0.0.0.0:10008", "10.0.0.1:10008", 10008, Optional.empty())),
                 false,
                 startedAt);
     }
 
     /** A member of a group that started at this moment. */
-    static TestNode justStarted(FakeGroup group) {
+    public static TestNode justStarted(FakeGroup group) {
         return new TestNode(group, NOW);
     }
 
     /** One that takes down what is changed, on its log. */
-    static TestNode audited(Settings settings) {
+    public static TestNode audited(Settings settings) {
         return new TestNode(settings, Optional.empty(), true, STARTED);
     }
 
-    static TestNode audited(FakeGroup group) {
+    public static TestNode audited(FakeGroup group) {
         return new TestNode(
                 Settings.onLoopback(0),
-                Optional.of(new GroupSeat(group, "0.0.0.0:10008", "10.0.0.1:10008", 10008, Optional.empty())),
+                Optional.of(new LocalMember(group, "0.0.0.0:10008", "10.0.0.1:10008", 10008, Optional.empty())),
                 true,
                 STARTED);
     }
@@ -133,7 +142,7 @@ final class TestNode implements AutoCloseable {
                 Runnable::run);
     }
 
-    private TestNode(Settings settings, Optional<GroupSeat> seat, boolean isAudited, Instant startedAt) {
+    private TestNode(Settings settings, Optional<LocalMember> seat, boolean isAudited, Instant startedAt) {
         this.startedAt = startedAt;
         ports = new Ports(
                 readModel,
@@ -147,7 +156,7 @@ final class TestNode implements AutoCloseable {
                 isAudited ? audit() : Audit.NONE);
         readModel.publish(SampleServers.shop());
         readModel.publish(SampleServers.payments());
-        door = new FrontDoor(system, settings, ports);
+        door = new RootHandler(system, settings, ports);
         door.events().start();
     }
 
@@ -171,9 +180,9 @@ final class TestNode implements AutoCloseable {
     }
 
     /** An answer as a client sees it. */
-    record Seen(int status, String contentType, String body) {
+    public record Seen(int status, String contentType, String body) {
 
-        JsonNode json() {
+        public JsonNode json() {
             try {
                 return MAPPER.readTree(body);
             } catch (IOException e) {
@@ -181,20 +190,20 @@ final class TestNode implements AutoCloseable {
             }
         }
 
-        JsonNode details() {
+        public JsonNode details() {
             return json().get("Details");
         }
     }
 
-    Seen get(String path) {
+    public Seen get(String path) {
         return send(HttpRequest.GET(path));
     }
 
-    HttpResponse raw(HttpRequest request) {
+    public HttpResponse raw(HttpRequest request) {
         return await(door.handle(request));
     }
 
-    Seen send(HttpRequest request) {
+    public Seen send(HttpRequest request) {
         HttpResponse response = raw(request);
         String body = await(response.entity().toStrict(60_000, Materializer.matFromSystem(system)))
                 .getData()
@@ -203,7 +212,7 @@ final class TestNode implements AutoCloseable {
                 response.status().intValue(), response.entity().getContentType().toString(), body);
     }
 
-    static <T> T await(CompletionStage<T> stage) {
+    public static <T> T await(CompletionStage<T> stage) {
         try {
             return stage.toCompletableFuture().get(60, TimeUnit.SECONDS);
         } catch (InterruptedException | ExecutionException | TimeoutException e) {
@@ -244,22 +253,22 @@ final class TestNode implements AutoCloseable {
 
     /** Promotes the candidate, or {@code db2}; says no for {@code pay1}. */
     static final class FakeRecovery implements RecoveryCommands {
-        private final Foresight foresight;
+        private final ReadinessQueries foresight;
         boolean skippedHooks;
 
         /** Whether each takeover that was asked for was only to be shown. */
         final List<Boolean> takeoversShown = new CopyOnWriteArrayList<>();
 
         FakeRecovery() {
-            this(Foresight.NONE);
+            this(ReadinessQueries.NONE);
         }
 
-        FakeRecovery(Foresight foresight) {
+        FakeRecovery(ReadinessQueries foresight) {
             this.foresight = foresight;
         }
 
         @Override
-        public Foresight foresight() {
+        public ReadinessQueries foresight() {
             return foresight;
         }
 
@@ -294,11 +303,11 @@ final class TestNode implements AutoCloseable {
     }
 
     /** Knows no servers, until it is told what to report. */
-    static final class FakeOperations implements OperationCommands {
+    public static final class FakeOperations implements OperationCommands {
         private volatile Optional<OperationReport> next = Optional.empty();
         final List<OperationRequest> asked = new CopyOnWriteArrayList<>();
 
-        void willReport(OperationReport report) {
+        public void willReport(OperationReport report) {
             next = Optional.of(report);
         }
 
@@ -315,7 +324,7 @@ final class TestNode implements AutoCloseable {
         }
 
         @Override
-        public ServerQuestions questions() {
+        public ServerQueries questions() {
             return NONE.questions();
         }
     }

@@ -4,6 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import akka.actor.ActorSystem;
 import akka.testkit.javadsl.TestKit;
+import io.quorate.journal.store.Encoded;
+import io.quorate.journal.store.EventRow;
 import java.util.UUID;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;

@@ -10,6 +10,7 @@ import akka.persistence.SnapshotMetadata;
 import akka.persistence.SnapshotProtocol;
 import akka.persistence.SnapshotSelectionCriteria;
 import akka.testkit.javadsl.TestKit;
+import io.quorate.journal.store.SnapshotTable;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Random;

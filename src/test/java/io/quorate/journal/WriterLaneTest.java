@@ -3,6 +3,14 @@ package io.quorate.journal;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.typesafe.config.ConfigFactory;
+import io.quorate.journal.sqlite.SqliteStore;
+import io.quorate.journal.store.AtomicEvents;
+import io.quorate.journal.store.Encoded;
+import io.quorate.journal.store.EventRow;
+import io.quorate.journal.store.EventTable;
+import io.quorate.journal.store.JournalException;
+import io.quorate.journal.store.JournalStore;
+import io.quorate.journal.store.StoreSettings;
 import java.nio.file.Path;
 import java.util.ArrayDeque;
 import java.util.ArrayList;

@@ -5,6 +5,8 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.quorate.model.Secret;
 import io.quorate.mysql.Accounts.Account;
+import io.quorate.mysql.jdbc.JdbcServerGateways;
+import io.quorate.mysql.sql.ServerException;
 import io.quorate.sandbox.SandboxServer;
 import io.quorate.sandbox.SandboxTopology;
 import io.quorate.sandbox.ServerDistribution;

@@ -8,6 +8,7 @@ import io.quorate.model.InstanceKey;
 import io.quorate.model.Privileges;
 import io.quorate.model.ReplicationChannel;
 import io.quorate.model.gtid.GtidSet;
+import io.quorate.mysql.sql.ServerException;
 import io.quorate.sandbox.SandboxServer;
 import io.quorate.sandbox.SandboxTopology;
 import io.quorate.sandbox.ServerDistribution;

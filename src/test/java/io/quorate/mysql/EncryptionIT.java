@@ -8,6 +8,7 @@ import io.quorate.model.ProbeFailure.Kind;
 import io.quorate.model.Secret;
 import io.quorate.mysql.Settings.Tls;
 import io.quorate.mysql.Settings.Tls.Use;
+import io.quorate.mysql.sql.ServerException;
 import io.quorate.sandbox.SandboxServer;
 import io.quorate.sandbox.ServerDistribution;
 import io.quorate.sandbox.ServerSpec;

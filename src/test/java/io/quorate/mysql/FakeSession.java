@@ -1,6 +1,8 @@
 package io.quorate.mysql;
 
 import io.quorate.mysql.binlog.RawEvent;
+import io.quorate.mysql.sql.Row;
+import io.quorate.mysql.sql.Session;
 import java.sql.SQLException;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -9,25 +11,25 @@ import java.util.Map;
 import java.util.function.Predicate;
 
 /** A server that answers as it was told, by the beginning of the statement; all others with no rows. */
-final class FakeSession implements Session {
+public final class FakeSession implements Session {
 
     /** One list for each round trip. */
-    final List<List<String>> sent = new ArrayList<>();
+    public final List<List<String>> sent = new ArrayList<>();
 
-    final List<String> blocked = new ArrayList<>();
+    public final List<String> blocked = new ArrayList<>();
 
     private final Map<String, List<Row>> answers = new LinkedHashMap<>();
     private final Map<String, Integer> errors = new LinkedHashMap<>();
 
     /** A server of this version with these variables. */
-    static FakeSession of(String version, String... variables) {
+    public static FakeSession of(String version, String... variables) {
         FakeSession session = new FakeSession();
         session.answers("SELECT @@global.version AS version, ", Row.of("version", version, "version_comment", ""));
         session.hasVariables(variables);
         return session;
     }
 
-    FakeSession hasVariables(String... variables) {
+    public FakeSession hasVariables(String... variables) {
         Row[] rows = new Row[variables.length];
         for (int i = 0; i < rows.length; i++) {
             rows[i] = Row.of("Variable_name", variables[i], "Value", "1");
@@ -35,14 +37,14 @@ final class FakeSession implements Session {
         return answers("SHOW GLOBAL VARIABLES", rows);
     }
 
-    FakeSession answers(String beginning, Row... rows) {
+    public FakeSession answers(String beginning, Row... rows) {
         errors.remove(beginning);
         answers.put(beginning, List.of(rows));
         return this;
     }
 
     /** @param number 0 for a connection that breaks */
-    FakeSession fails(String beginning, int number) {
+    public FakeSession fails(String beginning, int number) {
         errors.put(beginning, number);
         return this;
     }

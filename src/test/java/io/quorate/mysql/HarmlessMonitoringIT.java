@@ -8,6 +8,8 @@ import io.quorate.model.InstanceKey;
 import io.quorate.model.Observation;
 import io.quorate.model.ReplicationLag;
 import io.quorate.model.Secret;
+import io.quorate.mysql.jdbc.JdbcServerGateways;
+import io.quorate.mysql.sql.ServerException;
 import io.quorate.probing.Prober;
 import io.quorate.sandbox.SandboxServer;
 import io.quorate.sandbox.ServerDistribution;

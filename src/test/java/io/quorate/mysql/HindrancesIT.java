@@ -7,6 +7,7 @@ import io.quorate.model.BinlogCoordinates;
 import io.quorate.model.Blockage;
 import io.quorate.model.Instance;
 import io.quorate.model.ProbeFailure.Kind;
+import io.quorate.mysql.sql.ServerException;
 import io.quorate.sandbox.FreePort;
 import io.quorate.sandbox.SandboxServer;
 import io.quorate.sandbox.SandboxTopology;

@@ -11,6 +11,8 @@ import io.quorate.model.Secret;
 import io.quorate.model.ServerFlavor;
 import io.quorate.model.ThreadState;
 import io.quorate.model.gtid.GtidSet;
+import io.quorate.mysql.jdbc.JdbcServerGateways;
+import io.quorate.mysql.sql.ServerException;
 import io.quorate.sandbox.ReplicaSpec;
 import io.quorate.sandbox.SandboxServer;
 import io.quorate.sandbox.SandboxTopology;

@@ -10,6 +10,14 @@ import io.quorate.model.ServerVersion;
 import io.quorate.model.gtid.Gtid;
 import io.quorate.model.gtid.GtidSet;
 import io.quorate.model.gtid.OracleGtidSet;
+import io.quorate.mysql.dialect.Dialect;
+import io.quorate.mysql.jdbc.JdbcTransactionHistory;
+import io.quorate.mysql.jdbc.ReplicationCommands;
+import io.quorate.mysql.probe.ProbeScript;
+import io.quorate.mysql.sql.Calls;
+import io.quorate.mysql.sql.Failures;
+import io.quorate.mysql.sql.ServerException;
+import io.quorate.mysql.sql.Session;
 import java.sql.SQLException;
 import java.util.List;
 import java.util.Optional;
@@ -131,7 +139,7 @@ class RepairDialectTest {
         ProbeScript script = new ProbeScript(new InstanceKey("db1", 3306), Settings.Probing.DEFAULT);
         return new JdbcTransactionHistory(
                 new Direct(session),
-                new Operations(script),
+                new ReplicationCommands(script),
                 line -> new ReplicationStatus(List.of(), Optional.empty(), false, false));
     }
 

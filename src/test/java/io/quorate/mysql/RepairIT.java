@@ -8,6 +8,8 @@ import io.quorate.model.ReplicationChannel;
 import io.quorate.model.ReplicationError;
 import io.quorate.model.Secret;
 import io.quorate.model.gtid.GtidSet;
+import io.quorate.mysql.jdbc.JdbcServerGateways;
+import io.quorate.mysql.sql.ServerException;
 import io.quorate.sandbox.SandboxServer;
 import io.quorate.sandbox.SandboxTopology;
 import io.quorate.sandbox.ServerDistribution;

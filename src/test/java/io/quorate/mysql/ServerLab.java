@@ -2,6 +2,7 @@ package io.quorate.mysql;
 
 import io.quorate.model.InstanceKey;
 import io.quorate.model.Secret;
+import io.quorate.mysql.jdbc.JdbcServerGateways;
 import io.quorate.sandbox.ClientAddress;
 import io.quorate.sandbox.Sandbox;
 import io.quorate.sandbox.ServerDistribution;
@@ -10,24 +11,24 @@ import java.time.InstantSource;
 import org.junit.jupiter.api.Assumptions;
 
 /** Real servers for tests, and lines to them with the least privileges that the manual asks for. */
-final class ServerLab implements AutoCloseable {
+public final class ServerLab implements AutoCloseable {
 
     static final String USER = "quorate";
     static final String PASSWORD = "quorate";
 
     private final Sandbox sandbox = Sandbox.open(message -> {});
 
-    Sandbox sandbox() {
+    public Sandbox sandbox() {
         return sandbox;
     }
 
     /** Aborts the test with the reason if this machine cannot run the version. */
-    void require(ServerDistribution distribution) {
+    public void require(ServerDistribution distribution) {
         sandbox.whyUnavailable(distribution).ifPresent(Assumptions::abort);
     }
 
     /** Keys stay as they are written: on one machine all servers have the same host name. */
-    static Settings settings() {
+    public static Settings settings() {
         Settings.Names names = Settings.Names.DEFAULT;
         return Settings.withAccount(USER, Secret.of(PASSWORD))
                 .boundTo(ClientAddress.ofNodes())
@@ -48,15 +49,15 @@ final class ServerLab implements AutoCloseable {
         return settings().with(tls);
     }
 
-    static ServerGateway probing(InstanceKey key) {
+    public static ServerGateway probing(InstanceKey key) {
         return probing(key, settings());
     }
 
-    static ServerGateway probing(InstanceKey key, Settings settings) {
+    public static ServerGateway probing(InstanceKey key, Settings settings) {
         return new JdbcServerGateways(settings, InstantSource.system()).forProbing(key);
     }
 
-    static ServerGateway operating(InstanceKey key) {
+    public static ServerGateway operating(InstanceKey key) {
         return new JdbcServerGateways(settings(), InstantSource.system()).forOperations(key);
     }
 

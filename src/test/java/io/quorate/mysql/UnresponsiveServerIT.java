@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatCode;
 import io.quorate.model.InstanceKey;
 import io.quorate.model.ProbeFailure.Kind;
 import io.quorate.model.Secret;
+import io.quorate.mysql.sql.ServerException;
 import io.quorate.sandbox.FreePort;
 import io.quorate.sandbox.SandboxServer;
 import io.quorate.sandbox.ServerDistribution;

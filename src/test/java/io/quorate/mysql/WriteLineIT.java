@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.model.WriteTrial;
 import io.quorate.model.WriteTrial.Result;
+import io.quorate.mysql.jdbc.JdbcServerGateways;
 import io.quorate.sandbox.SandboxServer;
 import io.quorate.sandbox.SandboxTopology;
 import io.quorate.sandbox.ServerDistribution;

@@ -10,19 +10,19 @@ import io.quorate.model.RecoveryStep;
 import io.quorate.model.ServerStatus;
 import io.quorate.model.Topologies;
 import io.quorate.model.Topology;
+import io.quorate.operations.executor.PlanReport;
 import io.quorate.operations.plan.Planned.Refusal;
 import io.quorate.operations.plan.Prediction;
 import io.quorate.operations.plan.RefusalCode;
 import io.quorate.operations.run.FakeServers;
 import io.quorate.operations.run.OperationReport;
 import io.quorate.operations.run.OperationRequest;
-import io.quorate.operations.run.PlanReport;
 import io.quorate.policy.Policies;
 import io.quorate.readmodel.FakeLog;
 import io.quorate.readmodel.PastRecoveries;
 import io.quorate.recovery.plan.RecoveryPolicy;
 import io.quorate.recovery.plan.RecoveryPolicy.OnReturn;
-import io.quorate.recovery.run.Surroundings;
+import io.quorate.recovery.run.RecoveryServices;
 import io.quorate.recovery.run.WorkInProgress;
 import io.quorate.statemachine.NoteChange;
 import io.quorate.statemachine.RecoveryChange;
@@ -59,7 +59,7 @@ class RejoinWatchTest {
     }
 
     private RejoinWatch watch(OnReturn onReturn) {
-        Surroundings with = new Surroundings(
+        RecoveryServices with = new RecoveryServices(
                 "n1",
                 log,
                 FakeServers.of(topology),

@@ -23,7 +23,7 @@ import io.quorate.policy.Policies;
 import io.quorate.readmodel.FakeLog;
 import io.quorate.readmodel.PastRecoveries;
 import io.quorate.recovery.plan.RecoveryPolicy;
-import io.quorate.recovery.run.Surroundings;
+import io.quorate.recovery.run.RecoveryServices;
 import io.quorate.recovery.run.WorkInProgress;
 import io.quorate.statemachine.FleetChange;
 import io.quorate.statemachine.Formats;
@@ -80,7 +80,7 @@ class ReturnWatchTest {
                 return servers.forLooking(key, limit);
             }
         };
-        Surroundings with = new Surroundings(
+        RecoveryServices with = new RecoveryServices(
                 "n1",
                 log,
                 current,

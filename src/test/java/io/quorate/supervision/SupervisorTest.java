@@ -29,7 +29,7 @@ import io.quorate.readmodel.NodeFacts;
 import io.quorate.readmodel.ProbeSamples;
 import io.quorate.recovery.plan.RecoveryPolicy;
 import io.quorate.recovery.run.Ended;
-import io.quorate.recovery.run.Surroundings;
+import io.quorate.recovery.run.RecoveryServices;
 import io.quorate.recovery.run.WorkInProgress;
 import io.quorate.statemachine.RecoveryChange;
 import java.time.Duration;
@@ -143,7 +143,7 @@ class SupervisorTest {
         NodeFacts node = new NodeFacts("n1", "0".repeat(64), "1", "quorate.db", clock.instant(), Optional.empty());
         LiveReadModel readModel =
                 new LiveReadModel(log, ClusterNaming.NONE, () -> node, new ProbeSamples(Duration.ofMinutes(2)), clock);
-        Surroundings with = new Surroundings(
+        RecoveryServices with = new RecoveryServices(
                 "n1",
                 log,
                 FakeServers.of(topology),

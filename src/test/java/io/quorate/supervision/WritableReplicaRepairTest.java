@@ -15,7 +15,7 @@ import io.quorate.operations.run.OperationRequest;
 import io.quorate.policy.Policies;
 import io.quorate.readmodel.FakeLog;
 import io.quorate.recovery.plan.RecoveryPolicy;
-import io.quorate.recovery.run.Surroundings;
+import io.quorate.recovery.run.RecoveryServices;
 import io.quorate.recovery.run.WorkInProgress;
 import io.quorate.statemachine.RecoveryChange;
 import java.util.ArrayList;
@@ -34,7 +34,7 @@ class WritableReplicaRepairTest {
 
     private List<OperationRequest> requests(boolean isEnabled, String drawing) {
         Topology topology = Topologies.parse(drawing);
-        Surroundings with = new Surroundings(
+        RecoveryServices with = new RecoveryServices(
                 "n1",
                 log,
                 FakeServers.of(topology),

@@ -2,7 +2,7 @@ package io.quorate.app.kv;
 
 import io.quorate.config.Configuration;
 import io.quorate.config.mapping.ToHttp;
-import io.quorate.http.Certificates;
+import io.quorate.http.server.Certificates;
 import java.io.IOException;
 import java.net.URI;
 import java.net.http.HttpClient;

@@ -7,6 +7,7 @@ import akka.http.scaladsl.model.IllegalUriException;
 import akka.japi.Pair;
 import io.quorate.api.v2.ProblemCode;
 import io.quorate.api.v2.Wire;
+import io.quorate.http.Rejected;
 import io.quorate.operations.run.RequestBook;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
@@ -88,11 +89,11 @@ public final class Call {
         }
     }
 
-    static Rejected wrong(String name, String value, String expected) {
+    public static Rejected wrong(String name, String value, String expected) {
         return new Rejected(ProblemCode.INVALID_PARAMETER, "'" + name + "' is '" + value + "'; expected " + expected);
     }
 
-    String path(String name) {
+    public String path(String name) {
         String value = path.get(name);
         if (value == null) {
             throw new IllegalStateException("the endpoint has no path parameter " + name);
@@ -100,7 +101,7 @@ public final class Call {
         return value.strip();
     }
 
-    Optional<String> query(String name) {
+    public Optional<String> query(String name) {
         return query.stream()
                 .filter(pair -> pair.first().equals(name))
                 .map(pair -> pair.second().strip())
@@ -108,21 +109,21 @@ public final class Call {
                 .findFirst();
     }
 
-    Optional<Long> number(String name) {
+    public Optional<Long> number(String name) {
         return query(name).map(Long::parseLong);
     }
 
-    boolean isSet(String name) {
+    public boolean isSet(String name) {
         return query(name).filter("true"::equals).isPresent();
     }
 
     /** Nothing shall be changed. */
-    boolean isTrial() {
+    public boolean isTrial() {
         return query.contains(Pair.create(Query.DRY_RUN.name(), "true"));
     }
 
     /** The body as that record. */
-    <T> T body(Class<T> type) {
+    public <T> T body(Class<T> type) {
         try {
             return Wire.read(body, type);
         } catch (Wire.Unreadable e) {
@@ -143,16 +144,16 @@ public final class Call {
     }
 
     /** Who asks; empty when callers have no names. */
-    String user() {
+    public String user() {
         return user;
     }
 
-    String id() {
+    public String id() {
         return id;
     }
 
     /** Itself, to be known again when it is repeated. */
-    RequestBook.Request repeatable(String what) {
+    public RequestBook.Request repeatable(String what) {
         String asked = http.method().value() + " " + http.getUri().getPathString() + "?"
                 + http.getUri().rawQueryString().orElse("");
         return RequestBook.Request.of(id, what, asked + " " + new String(body, StandardCharsets.UTF_8));
@@ -163,7 +164,7 @@ public final class Call {
      *
      * @param current as GET shows it; empty when there is nothing
      */
-    void requireUnchanged(Optional<?> current) {
+    public void requireUnchanged(Optional<?> current) {
         Optional<String> tag = current.map(document -> EntityTags.of(Wire.bytes(document)));
         header("If-Match").ifPresent(condition -> {
             if (tag.filter(present -> EntityTags.names(condition, present)).isEmpty()) {

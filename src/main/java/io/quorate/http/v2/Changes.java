@@ -1,6 +1,7 @@
 package io.quorate.http.v2;
 
 import io.quorate.api.v2.ProblemCode;
+import io.quorate.http.Rejected;
 import io.quorate.log.ReplicatedLog;
 import io.quorate.statemachine.Change;
 import io.quorate.statemachine.ClusterState;
@@ -16,20 +17,20 @@ import java.util.function.LongFunction;
  * Proposes what a request asks for, under the request's id. A rehearsal applies the change to the present state without
  * proposing it and answers with what would be.
  */
-final class Changes {
+public final class Changes {
 
     private final ReplicatedLog log;
 
-    Changes(ReplicatedLog log) {
+    public Changes(ReplicatedLog log) {
         this.log = log;
     }
 
-    ClusterState state() {
+    public ClusterState state() {
         return log.state();
     }
 
     /** @param done the answer, from the state after the change and the number that it was given */
-    CompletionStage<Reply> make(Call call, Change change, BiFunction<ClusterState, Long, Reply> done) {
+    public CompletionStage<Reply> make(Call call, Change change, BiFunction<ClusterState, Long, Reply> done) {
         if (call.isTrial()) {
             Transition would = change.applyTo(log.state());
             return CompletableFuture.completedFuture(
@@ -43,7 +44,7 @@ final class Changes {
      * As {@link #make}, but again for a repeated request: what was answered to the first one, such as a secret, nobody can
      * tell any more.
      */
-    CompletionStage<Reply> makeAnew(Call call, Change change, BiFunction<ClusterState, Long, Reply> done) {
+    public CompletionStage<Reply> makeAnew(Call call, Change change, BiFunction<ClusterState, Long, Reply> done) {
         return call.isTrial()
                 ? make(call, change, done)
                 : log.propose(change).thenApply(outcome -> answer(outcome, log.state(), done));
@@ -56,7 +57,7 @@ final class Changes {
     }
 
     /** One after another. A repeated request makes them again, and those that the first one did not come to. */
-    CompletionStage<Reply> makeAll(Call call, List<? extends Change> changes, Reply done) {
+    public CompletionStage<Reply> makeAll(Call call, List<? extends Change> changes, Reply done) {
         if (call.isTrial()) {
             return CompletableFuture.completedFuture(done.with(Reply.TRIED, "true"));
         }
@@ -68,7 +69,7 @@ final class Changes {
     }
 
     /** As the other one, answered with the sum of what they came to; one that is refused adds nothing. */
-    CompletionStage<Reply> makeAll(Call call, List<? extends Change> changes, LongFunction<Reply> done) {
+    public CompletionStage<Reply> makeAll(Call call, List<? extends Change> changes, LongFunction<Reply> done) {
         if (call.isTrial()) {
             return CompletableFuture.completedFuture(done.apply(tried(changes)).with(Reply.TRIED, "true"));
         }

@@ -17,11 +17,11 @@ import java.util.ArrayList;
 import java.util.List;
 
 /** What is served by other classes, for the page and for {@code bin/quorate raft}, and described here. */
-final class Elsewhere {
+public final class Elsewhere {
 
     private Elsewhere() {}
 
-    static List<Endpoint> endpoints(boolean hasGroup) {
+    public static List<Endpoint> endpoints(boolean hasGroup) {
         List<Endpoint> all = new ArrayList<>(List.of(
                 Endpoint.get("fleet", "Everything the page shows").answers(FleetDocument.class),
                 Endpoint.get("cluster/:clusterHint", "One cluster as the page shows it")

@@ -93,23 +93,23 @@ public record Endpoint(
                 Optional.empty());
     }
 
-    static Endpoint get(String path, String summary) {
+    public static Endpoint get(String path, String summary) {
         return of(Method.GET, path, summary);
     }
 
-    static Endpoint put(String path, String summary) {
+    public static Endpoint put(String path, String summary) {
         return of(Method.PUT, path, summary);
     }
 
-    static Endpoint patch(String path, String summary) {
+    public static Endpoint patch(String path, String summary) {
         return of(Method.PATCH, path, summary);
     }
 
-    static Endpoint post(String path, String summary) {
+    public static Endpoint post(String path, String summary) {
         return of(Method.POST, path, summary);
     }
 
-    static Endpoint delete(String path, String summary) {
+    public static Endpoint delete(String path, String summary) {
         return of(Method.DELETE, path, summary);
     }
 
@@ -125,63 +125,63 @@ public record Endpoint(
                 .toList();
     }
 
-    Endpoint takes(Query... more) {
+    public Endpoint takes(Query... more) {
         List<Query> all = new ArrayList<>(queries);
         all.addAll(Arrays.asList(more));
         return new Endpoint(method, path, summary, all, request, answers, problems, traits, handler);
     }
 
-    Endpoint takes(Class<?> body) {
+    public Endpoint takes(Class<?> body) {
         return new Endpoint(method, path, summary, queries, Optional.of(body), answers, problems, traits, handler);
     }
 
-    Endpoint answers(Class<?> document) {
+    public Endpoint answers(Class<?> document) {
         return answers(200, document);
     }
 
-    Endpoint answers(int status, Class<?> document) {
+    public Endpoint answers(int status, Class<?> document) {
         return answers(new Success(status, Form.DOCUMENT, document));
     }
 
-    Endpoint answersPage(Class<?> item) {
+    public Endpoint answersPage(Class<?> item) {
         return answers(new Success(200, Form.PAGE, item)).takes(Paging.LIMIT, Paging.CURSOR);
     }
 
-    Endpoint answersNothing() {
+    public Endpoint answersNothing() {
         return answers(new Success(204, Form.NOTHING, Void.class));
     }
 
-    Endpoint answers(Success success) {
+    public Endpoint answers(Success success) {
         List<Success> all = new ArrayList<>(answers);
         all.add(success);
         return new Endpoint(method, path, summary, queries, request, all, problems, traits, handler);
     }
 
-    Endpoint mayFail(ProblemCode... codes) {
+    public Endpoint mayFail(ProblemCode... codes) {
         List<ProblemCode> all = new ArrayList<>(problems);
         all.addAll(Arrays.asList(codes));
         return new Endpoint(method, path, summary, queries, request, answers, all, traits, handler);
     }
 
     /** The node that is asked does it, or tells of itself. */
-    Endpoint here() {
+    public Endpoint here() {
         return with(new Traits(true, traits.canBeTried(), traits.isConditional(), traits.isForWriters()));
     }
 
     /** Takes {@code dryRun}. */
-    Endpoint canBeTried() {
+    public Endpoint canBeTried() {
         return with(new Traits(traits.isHere(), true, traits.isConditional(), traits.isForWriters()))
                 .takes(Query.DRY_RUN);
     }
 
     /** Takes {@code If-Match} and {@code If-None-Match: *}. */
-    Endpoint conditional() {
+    public Endpoint conditional() {
         return with(new Traits(traits.isHere(), traits.canBeTried(), true, traits.isForWriters()))
                 .mayFail(ProblemCode.CHANGED_MEANWHILE);
     }
 
     /** Reads what lies in the databases themselves: not for callers who may only look. */
-    Endpoint forWriters() {
+    public Endpoint forWriters() {
         return with(new Traits(traits.isHere(), traits.canBeTried(), traits.isConditional(), true));
     }
 
@@ -195,12 +195,12 @@ public record Endpoint(
     }
 
     /** Answered from memory. */
-    Endpoint by(Function<Call, Reply> read) {
+    public Endpoint by(Function<Call, Reply> read) {
         return asks(call -> CompletableFuture.completedFuture(read.apply(call)));
     }
 
     /** Answered when something else is done. */
-    Endpoint asks(Handler ask) {
+    public Endpoint asks(Handler ask) {
         return new Endpoint(method, path, summary, queries, request, answers, problems, traits, Optional.of(ask));
     }
 }

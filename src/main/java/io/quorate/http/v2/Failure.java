@@ -3,11 +3,11 @@ package io.quorate.http.v2;
 import java.util.concurrent.CompletionException;
 
 /** What to tell a person about something that was thrown. */
-final class Failure {
+public final class Failure {
 
     private Failure() {}
 
-    static String sentence(Throwable thrown) {
+    public static String sentence(Throwable thrown) {
         Throwable cause =
                 thrown instanceof CompletionException && thrown.getCause() != null ? thrown.getCause() : thrown;
         String message = cause.getMessage();

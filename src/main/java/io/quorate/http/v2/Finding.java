@@ -1,44 +1,45 @@
 package io.quorate.http.v2;
 
 import io.quorate.api.v2.ProblemCode;
-import io.quorate.http.Ports;
+import io.quorate.http.Rejected;
 import io.quorate.http.Settings;
 import io.quorate.model.InstanceKey;
 import io.quorate.model.Member;
 import io.quorate.readmodel.ClusterView;
 import io.quorate.readmodel.FleetView;
 import io.quorate.readmodel.Hints;
+import io.quorate.service.port.Ports;
 import java.time.Instant;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 
 /** Finds the servers and clusters a request names. */
-final class Finding {
+public final class Finding {
 
     private static final int HIGHEST_PORT = 65_535;
 
     private final Ports ports;
     private final Settings settings;
 
-    Finding(Ports ports, Settings settings) {
+    public Finding(Ports ports, Settings settings) {
         this.ports = ports;
         this.settings = settings;
     }
 
     /** A server that some cluster has. */
-    record Found(ClusterView cluster, Member member) {}
+    public record Found(ClusterView cluster, Member member) {}
 
-    FleetView view() {
+    public FleetView view() {
         return ports.readModel().view();
     }
 
-    Instant now() {
+    public Instant now() {
         return ports.clock().instant();
     }
 
     /** As written. */
-    InstanceKey literal(String name, String text) {
+    public InstanceKey literal(String name, String text) {
         return InstanceKey.parse(text, settings.defaultPort())
                 .filter(InstanceKey::isValid)
                 .filter(key -> key.port() <= HIGHEST_PORT)
@@ -46,11 +47,11 @@ final class Finding {
     }
 
     /** The server of {@code :instance}: itself when known, else resolved, else the only one that fits. */
-    CompletionStage<InstanceKey> key(Call call) {
+    public CompletionStage<InstanceKey> key(Call call) {
         return key("instance", call.path("instance"));
     }
 
-    CompletionStage<InstanceKey> key(String name, String text) {
+    public CompletionStage<InstanceKey> key(String name, String text) {
         InstanceKey given = literal(name, text);
         if (ports.readModel().places().clusterOf(given).isPresent()) {
             return CompletableFuture.completedFuture(given);
@@ -66,28 +67,28 @@ final class Finding {
     }
 
     /** The server of {@code :instance}, which must be known. */
-    CompletionStage<Found> instance(Call call) {
+    public CompletionStage<Found> instance(Call call) {
         return key(call).thenApply(this::known);
     }
 
-    Found known(InstanceKey key) {
+    public Found known(InstanceKey key) {
         return view().clusterOf(key)
                 .flatMap(cluster -> cluster.member(key).map(member -> new Found(cluster, member)))
                 .orElseThrow(() -> new Rejected(ProblemCode.UNKNOWN_INSTANCE, "no server " + key + " is known"));
     }
 
     /** The cluster of {@code :cluster}. */
-    ClusterView cluster(Call call) {
+    public ClusterView cluster(Call call) {
         return cluster(call.path("cluster"));
     }
 
-    ClusterView cluster(String hint) {
+    public ClusterView cluster(String hint) {
         return find(hint)
                 .orElseThrow(() -> new Rejected(
                         ProblemCode.UNKNOWN_CLUSTER, "no cluster, alias or known server is called '" + hint + "'"));
     }
 
-    Optional<ClusterView> find(String hint) {
+    public Optional<ClusterView> find(String hint) {
         return Hints.cluster(view(), hint, settings.defaultPort());
     }
 }

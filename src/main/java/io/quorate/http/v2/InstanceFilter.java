@@ -17,17 +17,18 @@ import java.util.Optional;
 import java.util.function.Predicate;
 
 /** Which servers a list shall hold: by tag, by state, by text. */
-final class InstanceFilter {
+public final class InstanceFilter {
 
-    static final Query TAG = Query.text(
+    public static final Query TAG = Query.text(
             "tag",
             "Servers with that tag: name, name=value, ~name (without it) or ~name=value (with another value); several"
                     + " after commas must all hold.");
-    static final Query STATE = Query.word(
+    public static final Query STATE = Query.word(
             "state",
             "Servers in that state.",
             Arrays.stream(State.values()).map(State::word).toArray(String[]::new));
-    static final Query TEXT = Query.text("q", "Servers with that text in key, alias, cluster, version or server id.");
+    public static final Query TEXT =
+            Query.text("q", "Servers with that text in key, alias, cluster, version or server id.");
 
     /** States to ask for. */
     enum State {
@@ -53,12 +54,12 @@ final class InstanceFilter {
     private final Settings settings;
     private final Instant now;
 
-    InstanceFilter(Settings settings, Instant now) {
+    public InstanceFilter(Settings settings, Instant now) {
         this.settings = settings;
         this.now = now;
     }
 
-    Predicate<Finding.Found> of(Call call) {
+    public Predicate<Finding.Found> of(Call call) {
         Predicate<Finding.Found> wanted = found -> true;
         Optional<String> tags = call.query(TAG.name());
         if (tags.isPresent()) {

@@ -25,7 +25,7 @@ import java.util.TreeSet;
  * One kind of operation, read off its record: the first server it names is the {@code instance}, the second the {@code
  * target}, everything else is an option under the name that it has there.
  */
-final class OperationKind {
+public final class OperationKind {
 
     private final Class<? extends Operation> type;
     private final String summary;
@@ -38,7 +38,7 @@ final class OperationKind {
     }
 
     /** {@code MoveByGtid} is {@code move-by-gtid}. */
-    String name() {
+    public String name() {
         return type.getSimpleName().replaceAll("(?<!^)([A-Z])", "-$1").toLowerCase(Locale.ROOT);
     }
 
@@ -62,7 +62,7 @@ final class OperationKind {
                 .toList();
     }
 
-    boolean takesTarget() {
+    public boolean takesTarget() {
         return servers().size() > 1;
     }
 
@@ -70,7 +70,7 @@ final class OperationKind {
         return takesTarget() && !isOptional(servers().get(1).getGenericType());
     }
 
-    OperationDocument document() {
+    public OperationDocument document() {
         return new OperationDocument(
                 name(),
                 summary,
@@ -117,7 +117,7 @@ final class OperationKind {
     }
 
     /** @param options by name; one that the kind does not take is refused */
-    Operation make(InstanceKey instance, Optional<InstanceKey> target, Map<String, String> options) {
+    public Operation make(InstanceKey instance, Optional<InstanceKey> target, Map<String, String> options) {
         TreeSet<String> unknown = new TreeSet<>(options.keySet());
         others().forEach(other -> unknown.remove(other.getName()));
         if (!unknown.isEmpty()) {

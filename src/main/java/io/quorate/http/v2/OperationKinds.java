@@ -1,6 +1,7 @@
 package io.quorate.http.v2;
 
 import io.quorate.api.v2.ProblemCode;
+import io.quorate.http.Rejected;
 import io.quorate.operations.plan.gtid.DisableGtid;
 import io.quorate.operations.plan.gtid.EnableGtid;
 import io.quorate.operations.plan.gtid.ForgetErrant;
@@ -48,9 +49,9 @@ import io.quorate.operations.plan.server.SwitchSemiSync;
 import java.util.List;
 
 /** All kinds of operations that can be asked for. */
-final class OperationKinds {
+public final class OperationKinds {
 
-    static final List<OperationKind> ALL = List.of(
+    public static final List<OperationKind> ALL = List.of(
             new OperationKind(Relocate.class, "Places a replica below another server, in whatever way is safe"),
             new OperationKind(Rejoin.class, "Lets a former primary that has come back replicate from its successor"),
             new OperationKind(MoveByGtid.class, "Places a replica below another server by global transaction ids"),
@@ -112,7 +113,7 @@ final class OperationKinds {
 
     private OperationKinds() {}
 
-    static OperationKind named(String name) {
+    public static OperationKind named(String name) {
         return ALL.stream()
                 .filter(kind -> kind.name().equals(name))
                 .findFirst()

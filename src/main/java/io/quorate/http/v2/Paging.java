@@ -12,7 +12,7 @@ import java.util.function.Function;
  * Lists in parts. A cursor names the last item that was shown, not a number of items, so that what comes and goes between
  * two requests neither repeats nor hides others.
  */
-final class Paging {
+public final class Paging {
 
     static final int USUAL = 100;
     static final int MOST = 1_000;
@@ -28,7 +28,7 @@ final class Paging {
      * @param sorted by the key, in that order
      * @param key unique within the list
      */
-    static <T, K> Reply page(
+    public static <T, K> Reply page(
             Call call,
             List<T> sorted,
             Function<T, K> key,
@@ -59,28 +59,28 @@ final class Paging {
      *
      * @param goOn what {@link #goingOn} will answer when the next part is asked for; empty after the last one
      */
-    static <T> Reply part(Call call, List<T> items, long total, Optional<String> goOn) {
+    public static <T> Reply part(Call call, List<T> items, long total, Optional<String> goOn) {
         return part(items, total, goOn.map(place -> call.withQuery(CURSOR.name(), encoded(place))));
     }
 
     /** Where the part before this one ended; empty for the first one. */
-    static <K> Optional<K> goingOn(Call call, Function<String, Optional<K>> parse) {
+    public static <K> Optional<K> goingOn(Call call, Function<String, Optional<K>> parse) {
         return call.query(CURSOR.name()).map(text -> decoded(text, parse));
     }
 
     /** Sorted by the name. */
-    static <T> Reply byName(Call call, List<T> all, Function<T, String> name, Function<T, ?> document) {
+    public static <T> Reply byName(Call call, List<T> all, Function<T, String> name, Function<T, ?> document) {
         List<T> sorted = all.stream().sorted(Comparator.comparing(name)).toList();
         return page(call, sorted, name, Comparator.naturalOrder(), Optional::of, document);
     }
 
     /** The oldest, with the smallest number, first. */
-    static <T> Reply byNumber(Call call, List<T> all, Function<T, Long> number, Function<T, ?> document) {
+    public static <T> Reply byNumber(Call call, List<T> all, Function<T, Long> number, Function<T, ?> document) {
         return numbered(call, all, number, Comparator.naturalOrder(), document);
     }
 
     /** The newest, with the greatest number, first. */
-    static <T> Reply newestFirst(Call call, List<T> all, Function<T, Long> number, Function<T, ?> document) {
+    public static <T> Reply newestFirst(Call call, List<T> all, Function<T, Long> number, Function<T, ?> document) {
         return numbered(call, all, number, Comparator.reverseOrder(), document);
     }
 
@@ -95,7 +95,7 @@ final class Paging {
         return text.matches("\\d{1,18}") ? Optional.of(Long.parseLong(text)) : Optional.empty();
     }
 
-    static int limit(Call call) {
+    public static int limit(Call call) {
         return call.number(LIMIT.name()).map(Math::toIntExact).orElse(USUAL);
     }
 

@@ -1,12 +1,12 @@
 package io.quorate.http.v2;
 
-import io.quorate.http.HeadPairs;
-import io.quorate.http.HostNames;
 import io.quorate.http.Settings;
 import io.quorate.model.Instance;
 import io.quorate.model.InstanceKey;
 import io.quorate.model.Member;
 import io.quorate.model.RecoveryRecord;
+import io.quorate.publishing.HostNames;
+import io.quorate.publishing.PrimaryEntries;
 import io.quorate.readmodel.ClusterView;
 import io.quorate.statemachine.ClusterState;
 import io.quorate.statemachine.KeyValueChange.Condition;
@@ -63,9 +63,9 @@ public final class Publication {
             if (head.isPresent()) {
                 busy = busy.or(() -> running(cluster, before));
                 String base = prefix + cluster.alias();
-                found.add(HeadPairs.of(hostNames, base, head.get()).toCompletableFuture());
+                found.add(PrimaryEntries.of(hostNames, base, head.get()).toCompletableFuture());
                 unchanged.add(Condition.version(base, before.keyValues().version(base)));
-                stale.addAll(HeadPairs.partsOf(base));
+                stale.addAll(PrimaryEntries.partsOf(base));
             }
         }
         Optional<String> objection = busy;

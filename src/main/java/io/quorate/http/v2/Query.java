@@ -30,19 +30,19 @@ public record Query(String name, Kind kind, String meaning, List<String> words, 
         this(name, kind, meaning, words, 0, Optional.empty());
     }
 
-    static Query text(String name, String meaning) {
+    public static Query text(String name, String meaning) {
         return new Query(name, Kind.TEXT, meaning, List.of());
     }
 
-    static Query number(String name, String meaning) {
+    public static Query number(String name, String meaning) {
         return new Query(name, Kind.NUMBER, meaning, List.of());
     }
 
-    static Query number(String name, String meaning, long least, long most) {
+    public static Query number(String name, String meaning, long least, long most) {
         return new Query(name, Kind.NUMBER, meaning, List.of(), least, Optional.of(most));
     }
 
-    static Query flag(String name, String meaning) {
+    public static Query flag(String name, String meaning) {
         return new Query(name, Kind.FLAG, meaning, List.of("true", "false"));
     }
 
@@ -51,7 +51,7 @@ public record Query(String name, Kind kind, String meaning, List<String> words, 
         return number >= least && most.filter(highest -> number > highest).isEmpty();
     }
 
-    static Query word(String name, String meaning, String... words) {
+    public static Query word(String name, String meaning, String... words) {
         return new Query(name, Kind.TEXT, meaning, Arrays.asList(words));
     }
 }

@@ -21,31 +21,31 @@ public record Reply(int status, Optional<Object> document, Map<String, String> h
     public record Done(String sentence, Optional<InstanceKey> about) {}
 
     /** Tells that nothing was changed. */
-    static final String TRIED = "X-Quorate-Dry-Run";
+    public static final String TRIED = "X-Quorate-Dry-Run";
 
     public Reply {
         headers = Map.copyOf(headers);
     }
 
-    static Reply of(Object document) {
+    public static Reply of(Object document) {
         return new Reply(200, Optional.of(document), Map.of(), Optional.empty());
     }
 
-    static Reply nothing() {
+    public static Reply nothing() {
         return new Reply(204, Optional.empty(), Map.of(), Optional.empty());
     }
 
-    Reply withStatus(int other) {
+    public Reply withStatus(int other) {
         return new Reply(other, document, headers, done);
     }
 
-    Reply with(String header, String value) {
+    public Reply with(String header, String value) {
         Map<String, String> all = new TreeMap<>(headers);
         all.put(header, value);
         return new Reply(status, document, all, done);
     }
 
-    Reply saying(String sentence, InstanceKey about) {
+    public Reply saying(String sentence, InstanceKey about) {
         return new Reply(status, document, headers, Optional.of(new Done(sentence, Optional.of(about))));
     }
 }

@@ -11,19 +11,19 @@ import java.util.Objects;
 import java.util.concurrent.ConcurrentHashMap;
 
 /** The description of the API, itself among what is described. */
-final class SelfDescription {
+public final class SelfDescription {
 
     private final List<Endpoint> others;
     private final String prefix;
     private final String version;
 
-    SelfDescription(List<Endpoint> others, Settings settings, String version) {
+    public SelfDescription(List<Endpoint> others, Settings settings, String version) {
         this.others = List.copyOf(others);
         this.prefix = settings.urlPrefix();
         this.version = version;
     }
 
-    List<Endpoint> endpoints() {
+    public List<Endpoint> endpoints() {
         Map<String, Reply> replies = new ConcurrentHashMap<>();
         List<Endpoint> own = List.of(
                 open("openapi.json", "This API as an OpenAPI 3.1 document", replies),

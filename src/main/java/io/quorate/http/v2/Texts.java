@@ -2,12 +2,13 @@ package io.quorate.http.v2;
 
 import io.quorate.api.v2.DowntimeRequest;
 import io.quorate.api.v2.ProblemCode;
+import io.quorate.http.Rejected;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Optional;
 
 /** What people write in requests, checked. */
-final class Texts {
+public final class Texts {
 
     private static final int LONGEST = 1_024;
 
@@ -19,7 +20,7 @@ final class Texts {
     private Texts() {}
 
     /** Stripped; neither empty nor very long. */
-    static String required(String field, String given) {
+    public static String required(String field, String given) {
         String text = given.strip();
         if (text.isEmpty() || text.length() > LONGEST) {
             throw body(field, "has " + text.length() + " characters; expected 1 to " + LONGEST);
@@ -28,13 +29,13 @@ final class Texts {
     }
 
     /** The one given, else the caller's name, else this node's. */
-    static String owner(Optional<String> given, Call call, String node) {
+    public static String owner(Optional<String> given, Call call, String node) {
         return given.map(text -> required("owner", text))
                 .or(() -> Optional.of(call.user()).filter(user -> !user.isEmpty()))
                 .orElse(node);
     }
 
-    static Instant end(DowntimeRequest request, Instant now) {
+    public static Instant end(DowntimeRequest request, Instant now) {
         if (request.durationSeconds().isPresent() && request.until().isPresent()) {
             throw body("until", "and 'durationSeconds' cannot both be given");
         }
@@ -51,7 +52,7 @@ final class Texts {
         return end;
     }
 
-    static Rejected body(String field, String what) {
+    public static Rejected body(String field, String what) {
         return new Rejected(ProblemCode.INVALID_BODY, "'" + field + "' " + what);
     }
 }

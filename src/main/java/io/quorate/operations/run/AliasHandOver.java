@@ -15,9 +15,9 @@ import java.util.concurrent.CompletionStage;
  */
 final class AliasHandOver {
 
-    private final Workshop with;
+    private final OperationServices with;
 
-    AliasHandOver(Workshop with) {
+    AliasHandOver(OperationServices with) {
         this.with = with;
     }
 

@@ -8,7 +8,8 @@ import io.quorate.model.Member;
 import io.quorate.model.Observation;
 import io.quorate.model.ProbeFailure;
 import io.quorate.model.Topology;
-import io.quorate.mysql.ServerException;
+import io.quorate.mysql.sql.ServerException;
+import io.quorate.operations.executor.ServerConnections;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;
@@ -29,10 +30,10 @@ import org.jspecify.annotations.Nullable;
  *
  * @param limit a server that hangs counts as not answering after that
  */
-public record FreshLook(Lines lines, Executor blocking, InstantSource clock, Duration limit) {
+public record FreshLook(ServerConnections lines, Executor blocking, InstantSource clock, Duration limit) {
 
     /** For an operator, who can wait. */
-    FreshLook(Lines lines, Executor blocking, InstantSource clock) {
+    public FreshLook(ServerConnections lines, Executor blocking, InstantSource clock) {
         this(lines, blocking, clock, Duration.ofSeconds(10));
     }
 

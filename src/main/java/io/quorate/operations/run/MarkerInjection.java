@@ -3,8 +3,8 @@ package io.quorate.operations.run;
 import io.quorate.model.Instance;
 import io.quorate.model.InstanceKey;
 import io.quorate.model.Topology;
-import io.quorate.mysql.ServerException;
 import io.quorate.mysql.ServerGateway;
+import io.quorate.mysql.sql.ServerException;
 import io.quorate.operations.plan.pseudogtid.MarkerNeed;
 import io.quorate.operations.plan.pseudogtid.MarkerPrivilege;
 import io.quorate.operations.plan.pseudogtid.MarkerRule;
@@ -34,7 +34,7 @@ public final class MarkerInjection {
     private static final Logger LOG = LoggerFactory.getLogger(MarkerInjection.class);
     private static final Duration SELDOM = Duration.ofMinutes(1);
 
-    private final Workshop with;
+    private final OperationServices with;
     private final Supplier<Collection<Topology>> clusters;
     private final LongSupplier random;
     private final Map<InstanceKey, Writer> writers = new ConcurrentHashMap<>();
@@ -43,7 +43,7 @@ public final class MarkerInjection {
      * @param clusters what this node sees now
      * @param random makes markers unique
      */
-    public MarkerInjection(Workshop with, Supplier<Collection<Topology>> clusters, LongSupplier random) {
+    public MarkerInjection(OperationServices with, Supplier<Collection<Topology>> clusters, LongSupplier random) {
         this.with = with;
         this.clusters = clusters;
         this.random = random;

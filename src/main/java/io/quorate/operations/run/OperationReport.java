@@ -1,6 +1,7 @@
 package io.quorate.operations.run;
 
 import io.quorate.model.InstanceKey;
+import io.quorate.operations.executor.PlanReport;
 import io.quorate.operations.plan.Operation;
 import io.quorate.operations.plan.Planned;
 import io.quorate.operations.plan.Prediction;

@@ -22,7 +22,7 @@ final class OperationRun {
 
     /** @param answer called once, in this actor */
     static Behavior<Command> create(
-            OperationRequest request, Workshop workshop, Previews previews, Consumer<OperationReport> answer) {
+            OperationRequest request, OperationServices workshop, Previews previews, Consumer<OperationReport> answer) {
         return Behaviors.setup(context -> Behaviors.withTimers(timers -> {
             OperationWork work = new OperationWork(request, workshop, previews);
             timers.startTimerWithFixedDelay(Renew.INSTANCE, ServerLocks.RENEWED_EVERY);

@@ -4,6 +4,10 @@ import io.quorate.model.InstanceKey;
 import io.quorate.model.Member;
 import io.quorate.model.ServerStatus;
 import io.quorate.model.Topology;
+import io.quorate.operations.executor.LeaderLease;
+import io.quorate.operations.executor.PlanExecutor;
+import io.quorate.operations.executor.ServerConnections;
+import io.quorate.operations.executor.StepGuard;
 import io.quorate.operations.plan.Concern;
 import io.quorate.operations.plan.OnOneServer;
 import io.quorate.operations.plan.Operation;
@@ -41,21 +45,21 @@ final class OperationWork {
 
     private final OperationRequest request;
     private final Operation operation;
-    private final Workshop with;
+    private final OperationServices with;
     private final Previews previews;
-    private final Tenure tenure;
+    private final LeaderLease tenure;
     private final ServerLocks locks;
-    private final Lines lines;
+    private final ServerConnections lines;
     private final OnceOnly once;
 
-    OperationWork(OperationRequest request, Workshop with, Previews previews) {
+    OperationWork(OperationRequest request, OperationServices with, Previews previews) {
         this.request = request;
         this.operation = request.operation();
         this.with = with;
         this.previews = previews;
-        this.tenure = Tenure.now(with.log());
+        this.tenure = LeaderLease.now(with.log());
         this.locks = new ServerLocks(with.log(), with.clock());
-        this.lines = new Lines(with.gateways());
+        this.lines = new ServerConnections(with.gateways());
         this.once = new OnceOnly(new RequestBook(with.log(), with.clock(), with.node()), request);
     }
 
@@ -209,7 +213,7 @@ final class OperationWork {
             }
         }
         LOG.info("operation begins [operation={}]", operation.describe());
-        Fence fence = tenure.and(locks).and(new RecoveryWatch(with.log(), fresh));
+        StepGuard fence = tenure.and(locks).and(new RecoveryWatch(with.log(), fresh));
         ReturnToService service = new ReturnToService(with.log(), with.clock());
         return service.before(ready.plan(), operation)
                 .thenCompose(released -> new PlanExecutor(

@@ -31,17 +31,17 @@ public final class Operations extends AbstractBehavior<Operations.Command> {
     /** Those who wait for an operation that is being carried out. */
     private record Waiting(OperationRequest request, List<ActorRef<OperationReport>> askers) {}
 
-    private final Workshop workshop;
+    private final OperationServices workshop;
     private final Previews previews = new Previews();
     private final Map<String, Waiting> waiting = new HashMap<>();
     private long begun;
 
-    private Operations(ActorContext<Command> context, Workshop workshop) {
+    private Operations(ActorContext<Command> context, OperationServices workshop) {
         super(context);
         this.workshop = workshop;
     }
 
-    public static Behavior<Command> create(Workshop workshop) {
+    public static Behavior<Command> create(OperationServices workshop) {
         // A request that cannot be dealt with is no reason to refuse the next one.
         return Behaviors.supervise(Behaviors.<Command>setup(context -> new Operations(context, workshop)))
                 .onFailure(SupervisorStrategy.resume());

@@ -4,6 +4,7 @@ import io.quorate.model.Instance;
 import io.quorate.model.InstanceKey;
 import io.quorate.model.Member;
 import io.quorate.model.Topology;
+import io.quorate.operations.executor.PlanPreview;
 import io.quorate.operations.plan.Concern;
 import io.quorate.operations.plan.Operation;
 import io.quorate.operations.plan.Planned;

@@ -4,10 +4,11 @@ import io.quorate.log.ReplicatedLog;
 import io.quorate.model.InstanceKey;
 import io.quorate.model.RecoveryRecord;
 import io.quorate.model.Topology;
+import io.quorate.operations.executor.StepGuard;
 import java.util.Optional;
 
 /** Closed while a failure in one of these clusters is being recovered from: recoveries go before operations. */
-record RecoveryWatch(ReplicatedLog log, Topology topology) implements Fence {
+record RecoveryWatch(ReplicatedLog log, Topology topology) implements StepGuard {
 
     @Override
     public Optional<String> objection() {

@@ -4,6 +4,7 @@ import io.quorate.log.LogUnavailable;
 import io.quorate.log.ReplicatedLog;
 import io.quorate.model.InstanceKey;
 import io.quorate.model.Maintenance;
+import io.quorate.operations.executor.StepGuard;
 import io.quorate.operations.plan.Planned.Refusal;
 import io.quorate.operations.plan.RefusalCode;
 import io.quorate.statemachine.NoteChange;
@@ -27,7 +28,7 @@ import org.jspecify.annotations.Nullable;
  * renewed while the operation runs; so that a node that dies frees its servers soon. As a fence they are closed when one
  * has lapsed or was ended by somebody. Safe for use by several threads.
  */
-final class ServerLocks implements Fence {
+final class ServerLocks implements StepGuard {
 
     static final Duration LEASE = Duration.ofSeconds(30);
     static final Duration RENEWED_EVERY = Duration.ofSeconds(10);

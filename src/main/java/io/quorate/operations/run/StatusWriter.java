@@ -4,6 +4,7 @@ import io.quorate.log.ReplicatedLog;
 import io.quorate.model.Downtime;
 import io.quorate.model.InstanceKey;
 import io.quorate.model.ServerStatus;
+import io.quorate.operations.executor.LeaderLease;
 import io.quorate.statemachine.Change;
 import io.quorate.statemachine.Formats;
 import io.quorate.statemachine.NoteChange;
@@ -34,7 +35,7 @@ public record StatusWriter(ReplicatedLog log, InstantSource clock) {
 
     /** Proposes the change, with retries for a few seconds while this node is the leader. Fails if it is not committed. */
     public CompletionStage<Outcome> commit(String uid, InstanceKey key, ServerStatus.Event event, String message) {
-        return commit(() -> change(uid, key, event, message), Tenure.now(log), ATTEMPTS);
+        return commit(() -> change(uid, key, event, message), LeaderLease.now(log), ATTEMPTS);
     }
 
     /** Changes an existing status. A server that rejoins also loses the downtime that its recovery set. */
@@ -76,7 +77,7 @@ public record StatusWriter(ReplicatedLog log, InstantSource clock) {
                 .map(downtime -> new NoteChange.EndDowntime(key));
     }
 
-    private CompletionStage<Outcome> commit(Supplier<Change> change, Tenure tenure, int attempts) {
+    private CompletionStage<Outcome> commit(Supplier<Change> change, LeaderLease tenure, int attempts) {
         return log.propose(change.get()).exceptionallyCompose(failure -> {
             if (attempts == 1 || (tenure.objection().isPresent() && !tenure.isInDoubt())) {
                 return CompletableFuture.failedFuture(failure);

@@ -5,6 +5,7 @@ import io.quorate.model.InstanceKey;
 import io.quorate.model.Member;
 import io.quorate.model.Topology;
 import io.quorate.model.gtid.GtidSet;
+import io.quorate.operations.executor.StepStateStore;
 import io.quorate.operations.plan.Equivalences.Place;
 import io.quorate.operations.plan.gtid.ForgetErrant;
 import io.quorate.statemachine.Change;
@@ -24,7 +25,7 @@ import org.slf4j.LoggerFactory;
  *
  * @param seen the servers as they were looked at
  */
-record TagDiary(Workshop with, Topology seen) implements Diary {
+record TagDiary(OperationServices with, Topology seen) implements StepStateStore {
 
     private static final Logger LOG = LoggerFactory.getLogger(TagDiary.class);
     private static final Duration LIMIT = Duration.ofSeconds(10);

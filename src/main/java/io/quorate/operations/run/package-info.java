@@ -4,7 +4,7 @@
  *
  * <p>Decides nothing: a failed strand means what the plan says it means. Blocking calls run on the executor it is given.
  *
- * <p>Read {@link io.quorate.operations.run.PlanExecutor} first.
+ * <p>Read {@link io.quorate.operations.executor.PlanExecutor} first.
  */
 @NullMarked
 package io.quorate.operations.run;

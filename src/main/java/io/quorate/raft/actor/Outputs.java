@@ -49,7 +49,7 @@ final class Outputs {
     private final RaftCore core;
     private final Board<?> board;
     private final Crew crew;
-    private final Mailroom mailroom;
+    private final PeerRouter mailroom;
     private final Admission admission;
     private final Requests requests = new Requests();
     private final ChangeQueue changes = new ChangeQueue();
@@ -81,7 +81,7 @@ final class Outputs {
             RaftState start,
             Board<?> board,
             Crew crew,
-            Mailroom mailroom,
+            PeerRouter mailroom,
             Admission admission) {
         this.settings = settings;
         this.core = core;
@@ -108,7 +108,7 @@ final class Outputs {
         return board;
     }
 
-    Mailroom mailroom() {
+    PeerRouter mailroom() {
         return mailroom;
     }
 

@@ -196,7 +196,7 @@ final class Startup<S> {
     private Behavior<Replica.Command> run(LogWriter.Recovered recovered) {
         RaftCore core = new RaftCore(settings.raft(), settings.node(), recovered.incarnation());
         SecureRandom random = new SecureRandom();
-        Mailroom mailroom = new Mailroom(settings, recovered.incarnation(), transport, random.nextLong());
+        PeerRouter mailroom = new PeerRouter(settings, recovered.incarnation(), transport, random.nextLong());
         Outputs.Crew crew = new Outputs.Crew(
                 writer,
                 applier,

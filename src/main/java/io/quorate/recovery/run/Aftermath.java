@@ -39,7 +39,7 @@ public final class Aftermath {
     }
 
     /** As soon as the successor takes writes. */
-    List<Change> ofPromotion(InstanceKey successor, Surroundings with) {
+    List<Change> ofPromotion(InstanceKey successor, RecoveryServices with) {
         List<Change> changes = new ArrayList<>(ofExchange(successor, with));
         changes.addAll(
                 downtimes(List.of(assignment.failure().key()), with.clock().instant()));
@@ -47,7 +47,7 @@ public final class Aftermath {
     }
 
     /** The same where the former primary lives on as a replica. */
-    public List<Change> ofExchange(InstanceKey successor, Surroundings with) {
+    public List<Change> ofExchange(InstanceKey successor, RecoveryServices with) {
         List<Change> changes = new ArrayList<>();
         changes.add(publication(with, successor));
         ClusterBook book = with.log().state().clusters();
@@ -98,7 +98,7 @@ public final class Aftermath {
      * whatever it was called before that. Addresses are
      * looked up by whoever leads, who is in no hurry; those of the former head must not be read meanwhile.
      */
-    private PublishSuccessor publication(Surroundings with, InstanceKey successor) {
+    private PublishSuccessor publication(RecoveryServices with, InstanceKey successor) {
         FailureSummary failure = assignment.failure();
         String alias = failure.clusterAlias().isEmpty() ? failure.clusterName() : failure.clusterAlias();
         String prefix = with.keyValuePrefix().replaceAll("/+$", "") + "/";

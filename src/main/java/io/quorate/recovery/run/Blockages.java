@@ -3,8 +3,8 @@ package io.quorate.recovery.run;
 import io.quorate.model.Blockage;
 import io.quorate.model.InstanceKey;
 import io.quorate.model.ReplicationChannel;
-import io.quorate.mysql.ServerException;
 import io.quorate.mysql.ServerGateway;
+import io.quorate.mysql.sql.ServerException;
 import io.quorate.recovery.plan.Reading;
 import java.time.Duration;
 import java.util.Collection;
@@ -23,7 +23,7 @@ public final class Blockages {
     private Blockages() {}
 
     /** In parallel, on the recovery's own connections; never completes exceptionally. */
-    public static CompletionStage<Map<InstanceKey, Blockage>> of(Collection<Reading> replicas, Workplace place) {
+    public static CompletionStage<Map<InstanceKey, Blockage>> of(Collection<Reading> replicas, RecoveryContext place) {
         Map<InstanceKey, Blockage> found = new ConcurrentHashMap<>();
         CompletableFuture<?>[] all = replicas.stream()
                 .map(replica -> of(replica, place)
@@ -35,7 +35,7 @@ public final class Blockages {
         return CompletableFuture.allOf(all).thenApply(done -> found);
     }
 
-    static CompletableFuture<Optional<Blockage>> of(Reading replica, Workplace place) {
+    static CompletableFuture<Optional<Blockage>> of(Reading replica, RecoveryContext place) {
         ServerGateway line = place.lines().to(replica.key());
         return CompletableFuture.supplyAsync(
                         () -> read(line, replica), place.with().operationIo())

@@ -1,14 +1,14 @@
 package io.quorate.recovery.run;
 
-import io.quorate.operations.run.Fence;
+import io.quorate.operations.executor.StepGuard;
 import java.util.Optional;
 
 /** A fence that one closes for good. Safe for use by several threads. */
-final class Cancellation implements Fence {
+public final class Cancellation implements StepGuard {
 
     private volatile Optional<String> reason = Optional.empty();
 
-    void close(String because) {
+    public void close(String because) {
         reason = Optional.of(because);
     }
 

@@ -2,13 +2,13 @@ package io.quorate.recovery.run;
 
 import io.quorate.model.InstanceKey;
 import io.quorate.model.Topology;
+import io.quorate.operations.executor.PlanReport;
+import io.quorate.operations.executor.ServerStepsReport;
+import io.quorate.operations.executor.StepReport;
 import io.quorate.operations.plan.Plan;
 import io.quorate.operations.plan.Stage;
 import io.quorate.operations.plan.Step;
 import io.quorate.operations.plan.Strand;
-import io.quorate.operations.run.PlanReport;
-import io.quorate.operations.run.StepReport;
-import io.quorate.operations.run.StrandReport;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
@@ -24,7 +24,7 @@ final class CatchUpUndo {
     }
 
     void record(PlanReport report) {
-        for (StrandReport strand : report.strands()) {
+        for (ServerStepsReport strand : report.strands()) {
             if (strand.hasDone(Step.ResetReplication.class)) {
                 returns.remove(strand.key());
             }

@@ -5,8 +5,8 @@ import io.quorate.model.Blockage;
 import io.quorate.model.Instance;
 import io.quorate.model.InstanceKey;
 import io.quorate.model.SemiSync;
-import io.quorate.mysql.ServerException;
 import io.quorate.mysql.ServerGateway;
+import io.quorate.mysql.sql.ServerException;
 import io.quorate.recovery.plan.Reading;
 import java.time.Duration;
 import java.util.Optional;
@@ -26,10 +26,10 @@ final class CommitCheck {
     private static final Duration BETWEEN_PROBES = Duration.ofMillis(20);
     private static final Duration ANSWERS_WITHIN = Duration.ofSeconds(3);
 
-    private final Workplace place;
+    private final RecoveryContext place;
     private final InstanceKey primary;
 
-    CommitCheck(Workplace place, InstanceKey primary) {
+    CommitCheck(RecoveryContext place, InstanceKey primary) {
         this.place = place;
         this.primary = primary;
     }

@@ -3,8 +3,8 @@ package io.quorate.recovery.run;
 import io.quorate.model.InstanceKey;
 import io.quorate.model.ThreadState;
 import io.quorate.mysql.ReplicationStatus;
-import io.quorate.mysql.ServerException;
 import io.quorate.mysql.ServerGateway;
+import io.quorate.mysql.sql.ServerException;
 import io.quorate.recovery.plan.DeadPrimaryPlanner;
 import io.quorate.recovery.plan.LastWrites;
 import io.quorate.recovery.plan.PrimaryFailure;
@@ -31,16 +31,16 @@ final class Delivery {
 
     private static final Duration BETWEEN_LOOKS = Duration.ofMillis(50);
 
-    private final Workplace place;
+    private final RecoveryContext place;
     private final DeadPrimaryPlanner planner;
     private final Duration limit;
 
-    Delivery(Workplace place, DeadPrimaryPlanner planner) {
+    Delivery(RecoveryContext place, DeadPrimaryPlanner planner) {
         this(place, planner, LIMIT);
     }
 
     /** @param limit how long it is waited for at most */
-    Delivery(Workplace place, DeadPrimaryPlanner planner, Duration limit) {
+    Delivery(RecoveryContext place, DeadPrimaryPlanner planner, Duration limit) {
         this.place = place;
         this.planner = planner;
         this.limit = limit;

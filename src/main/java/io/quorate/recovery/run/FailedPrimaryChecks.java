@@ -20,12 +20,12 @@ final class FailedPrimaryChecks {
 
     private static final Duration IDENTIFIES_WITHIN = Duration.ofSeconds(2);
 
-    private final Workplace place;
+    private final RecoveryContext place;
     private final Assignment assignment;
     private final InstanceKey failed;
     private boolean haveHooksRun;
 
-    FailedPrimaryChecks(Workplace place) {
+    FailedPrimaryChecks(RecoveryContext place) {
         this.place = place;
         this.assignment = place.assignment();
         this.failed = assignment.failure().key();

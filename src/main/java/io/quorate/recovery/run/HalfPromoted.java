@@ -6,17 +6,17 @@ import io.quorate.operations.plan.Plan;
 import io.quorate.operations.run.StatusWriter;
 
 /** A candidate that became unreachable during its promotion may be writable, so it is fenced like the failed primary. */
-final class HalfPromoted {
+public final class HalfPromoted {
 
     private HalfPromoted() {}
 
-    static String step(InstanceKey candidate) {
+    public static String step(InstanceKey candidate) {
         return candidate + " became unreachable during promotion and may be writable; fencing it";
     }
 
     /** Commits the fence, then applies it in the background. The log orders it before the promotion of another candidate. */
-    static void fence(Workplace place, InstanceKey candidate, Plan fencing) {
-        Surroundings with = place.with();
+    static void fence(RecoveryContext place, InstanceKey candidate, Plan fencing) {
+        RecoveryServices with = place.with();
         var unused = new StatusWriter(with.log(), with.clock())
                 .commit(place.assignment().uid(), candidate, ServerStatus.Event.FENCE, step(candidate))
                 .whenComplete((outcome, failure) -> {

@@ -1,8 +1,8 @@
 package io.quorate.recovery.run;
 
 import io.quorate.model.ServerStatus;
+import io.quorate.operations.executor.PlanReport;
 import io.quorate.operations.plan.Plan;
-import io.quorate.operations.run.PlanReport;
 import io.quorate.operations.run.StatusWriter;
 import io.quorate.recovery.plan.DeadPrimaryPlanner;
 import io.quorate.recovery.plan.PrimaryFailure;
@@ -16,14 +16,14 @@ import java.util.concurrent.CompletionStage;
  */
 final class LivingPrimary {
 
-    private final Workplace place;
+    private final RecoveryContext place;
     private final DeadPrimaryPlanner planner;
     private final Progress progress;
     private volatile boolean areClientsTurnedAway;
     private volatile boolean isClosedByForce;
     private volatile boolean hasObeyed;
 
-    LivingPrimary(Workplace place, DeadPrimaryPlanner planner, Progress progress) {
+    LivingPrimary(RecoveryContext place, DeadPrimaryPlanner planner, Progress progress) {
         this.place = place;
         this.planner = planner;
         this.progress = progress;

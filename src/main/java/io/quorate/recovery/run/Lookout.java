@@ -1,7 +1,7 @@
 package io.quorate.recovery.run;
 
-import io.quorate.mysql.ServerException;
 import io.quorate.mysql.ServerGateway;
+import io.quorate.mysql.sql.ServerException;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -64,7 +64,7 @@ public final class Lookout implements AutoCloseable {
     }
 
     /** Asks, unless a question is open: so that a later look finds one that has been open for long enough. */
-    synchronized void ask() {
+    public synchronized void ask() {
         if (request.isDone()) {
             askedAt = System.nanoTime();
             try {

@@ -3,13 +3,13 @@ package io.quorate.recovery.run;
 import io.quorate.log.ReplicatedLog;
 import io.quorate.model.InstanceKey;
 import io.quorate.model.ServerStatus;
+import io.quorate.operations.executor.PlanExecutor;
+import io.quorate.operations.executor.PlanReport;
+import io.quorate.operations.executor.ServerConnections;
+import io.quorate.operations.executor.StepGuard;
+import io.quorate.operations.executor.StepReport;
 import io.quorate.operations.plan.Plan;
 import io.quorate.operations.plan.Step;
-import io.quorate.operations.run.Fence;
-import io.quorate.operations.run.Lines;
-import io.quorate.operations.run.PlanExecutor;
-import io.quorate.operations.run.PlanReport;
-import io.quorate.operations.run.StepReport;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
@@ -30,33 +30,33 @@ final class OldPrimary {
     private static final Duration BETWEEN_ATTEMPTS = Duration.ofMillis(200);
     private static final Duration GIVE_UP_AFTER = Duration.ofMinutes(1);
 
-    private final Surroundings with;
+    private final RecoveryServices with;
     private final Plan closing;
-    private final Fence fence;
+    private final StepGuard fence;
     private final Consumer<String> journal;
     private final Instant end;
-    private final Lines lines;
+    private final ServerConnections lines;
     private final PlanExecutor executor;
 
-    private OldPrimary(Surroundings with, Plan closing, Fence fence, Consumer<String> journal) {
+    private OldPrimary(RecoveryServices with, Plan closing, StepGuard fence, Consumer<String> journal) {
         this.with = with;
         this.closing = closing;
         this.fence = fence;
         this.journal = journal;
         this.end = with.clock().instant().plus(GIVE_UP_AFTER);
-        this.lines = new Lines(with.gateways());
+        this.lines = new ServerConnections(with.gateways());
         this.executor = new PlanExecutor(lines, with.operationIo(), with.clock());
     }
 
     /** Returns at once. */
-    static void close(Surroundings with, Plan closing, Fence fence, Consumer<String> journal) {
+    static void close(RecoveryServices with, Plan closing, StepGuard fence, Consumer<String> journal) {
         if (!closing.isEmpty()) {
             new OldPrimary(with, closing, fence.and(whileFenced(with.log(), closing)), journal).attempt();
         }
     }
 
     /** Objects once a server has rejoined, was released or is being promoted again. */
-    private static Fence whileFenced(ReplicatedLog log, Plan closing) {
+    private static StepGuard whileFenced(ReplicatedLog log, Plan closing) {
         Predicate<InstanceKey> isOpen = key -> log.state()
                 .recoveries()
                 .servers()

@@ -8,7 +8,7 @@ import io.quorate.log.ReplicatedLog;
 import io.quorate.model.InstanceKey;
 import io.quorate.model.RecoveryKind;
 import io.quorate.model.RecoveryRecord;
-import io.quorate.operations.run.Tenure;
+import io.quorate.operations.executor.LeaderLease;
 import io.quorate.policy.ClusterPolicy;
 import io.quorate.statemachine.RecoveryChange.SettleHooks;
 import java.util.List;
@@ -65,11 +65,11 @@ public final class OwedHooks {
     }
 
     /** Runs them, and records that. Completes, never exceptionally, when that is done or nobody wants it any more. */
-    public static CompletionStage<Void> run(RecoveryRecord owed, Surroundings with) {
+    public static CompletionStage<Void> run(RecoveryRecord owed, RecoveryServices with) {
         WorkInProgress.Work work = with.work().begin(owed.uid());
         StepJournal journal = new StepJournal(owed.uid(), with.log(), with.clock());
         journal.open();
-        Tenure tenure = Tenure.now(with.log());
+        LeaderLease tenure = LeaderLease.now(with.log());
         return CompletableFuture.runAsync(() -> run(owed, with, journal, tenure), with.hookIo())
                 .exceptionally(failure -> {
                     journal.record("the hooks after the recovery could not be run: " + failure.getMessage());
@@ -79,13 +79,13 @@ public final class OwedHooks {
                 .whenComplete((done, failure) -> with.work().end(work));
     }
 
-    private static void run(RecoveryRecord owed, Surroundings with, StepJournal journal, Tenure tenure) {
+    private static void run(RecoveryRecord owed, RecoveryServices with, StepJournal journal, LeaderLease tenure) {
         RecoveryRecord.Result result = owed.result().orElseThrow();
         ClusterPolicy policy = with.policies().of(owed.failure().clusterName());
         HookContext context = HookContexts.after(HookContexts.of(owed, policy.recovery(), with.node()), result);
         journal.record("node " + owed.node() + " stopped before it said that the hooks after the recovery had run;"
                 + " they are run on " + with.node() + ", some perhaps for the second time");
-        Surroundings.Hooks hooks = with.hooks().ofSet(policy.hookSet());
+        RecoveryServices.Hooks hooks = with.hooks().ofSet(policy.hookSet());
         for (HookPoint point : points(owed.kind(), result)) {
             if (tenure.objection().isPresent()) {
                 return;

@@ -23,11 +23,11 @@ public final class PendingReplicas {
 
     private static final Logger LOG = LoggerFactory.getLogger(PendingReplicas.class);
 
-    private final Surroundings with;
+    private final RecoveryServices with;
     private final Map<InstanceKey, CompletableFuture<Void>> underWay = new HashMap<>();
     private final Map<ServerStatus, RepointRetry> retries = new HashMap<>();
 
-    public PendingReplicas(Surroundings with) {
+    public PendingReplicas(RecoveryServices with) {
         this.with = with;
     }
 

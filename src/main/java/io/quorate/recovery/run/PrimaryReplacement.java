@@ -5,9 +5,9 @@ import io.quorate.model.Instance;
 import io.quorate.model.InstanceKey;
 import io.quorate.model.RecoveryKind;
 import io.quorate.model.RecoveryRecord;
+import io.quorate.operations.executor.PlanReport;
+import io.quorate.operations.executor.ServerStepsReport;
 import io.quorate.operations.plan.Plan;
-import io.quorate.operations.run.PlanReport;
-import io.quorate.operations.run.StrandReport;
 import io.quorate.recovery.plan.CompletionPlanner;
 import io.quorate.recovery.plan.DeadPrimaryPlanner;
 import io.quorate.recovery.plan.Freeze;
@@ -34,7 +34,7 @@ import java.util.function.Supplier;
  *
  * <p>Each step runs on whatever thread finished the one before; nothing here blocks.
  */
-final class PrimaryReplacement implements Repair {
+public final class PrimaryReplacement implements Repair {
 
     /** If it does not, all that was done for it was in vain. */
     private static final Duration SUCCESSOR_ANSWERS_WITHIN = Duration.ofSeconds(5);
@@ -42,7 +42,7 @@ final class PrimaryReplacement implements Repair {
     /** The successor is not opened before: nobody can write meanwhile. */
     private static final Duration OTHERS_ANSWER_WITHIN = Duration.ofSeconds(2);
 
-    private final Workplace place;
+    private final RecoveryContext place;
     private final DeadPrimaryPlanner planner;
     private final CompletionPlanner completion;
     private final LivingPrimary living;
@@ -57,7 +57,7 @@ final class PrimaryReplacement implements Repair {
     private PrimaryFailure failure;
     private Map<InstanceKey, Blockage> blocked = Map.of();
 
-    PrimaryReplacement(Workplace place) {
+    public PrimaryReplacement(RecoveryContext place) {
         Assignment assignment = place.assignment();
         this.place = place;
         PrimaryFailure found = new PrimaryFailure(
@@ -354,7 +354,7 @@ final class PrimaryReplacement implements Repair {
         });
     }
 
-    private CompletionStage<Repaired> ruleOut(StrandReport aborted, Attempt attempt) {
+    private CompletionStage<Repaired> ruleOut(ServerStepsReport aborted, Attempt attempt) {
         progress.error(aborted.stateLeft());
         place.record("not promoted: " + aborted.stateLeft());
         Optional<String> interruption = attempt.done().fenced();

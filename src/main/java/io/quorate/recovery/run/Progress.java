@@ -5,9 +5,9 @@ import io.quorate.model.InstanceKey;
 import io.quorate.model.RecoveryRecord;
 import io.quorate.model.ReplicationChannel;
 import io.quorate.mysql.ReplicationStatus;
+import io.quorate.operations.executor.PlanReport;
+import io.quorate.operations.executor.ServerStepsReport;
 import io.quorate.operations.plan.Step;
-import io.quorate.operations.run.PlanReport;
-import io.quorate.operations.run.StrandReport;
 import io.quorate.recovery.plan.Measurement;
 import io.quorate.recovery.plan.Reading;
 import io.quorate.recovery.plan.RecoveryPlan;
@@ -62,7 +62,7 @@ public final class Progress {
                 .filter(strand -> strand.steps().stream()
                         .anyMatch(s -> s.step().changes()
                                 && (s.outcome().isDone() || s.outcome().isEffectUnknown())))
-                .map(StrandReport::key)
+                .map(ServerStepsReport::key)
                 .toList();
     }
 
@@ -118,7 +118,7 @@ public final class Progress {
         readings.keySet().removeAll(failures.keySet());
         Set<InstanceKey> connecting = report.failures().stream()
                 .filter(Progress::isConnecting)
-                .map(StrandReport::key)
+                .map(ServerStepsReport::key)
                 .collect(Collectors.toSet());
         return new Measurement(readings, failures, Map.of(), connecting);
     }
@@ -139,7 +139,7 @@ public final class Progress {
     }
 
     /** It has only not applied its relay logs in time, and was read nevertheless. */
-    private static boolean isApplying(StrandReport strand) {
+    private static boolean isApplying(ServerStepsReport strand) {
         return strand.isBackAsBefore()
                 && strand.failure()
                         .filter(f -> f.step() instanceof Step.AwaitRelayLogsApplied)
@@ -147,13 +147,13 @@ public final class Progress {
     }
 
     /** Its I/O thread was not stopped, but it could be read. */
-    private static boolean isConnecting(StrandReport strand) {
+    private static boolean isConnecting(ServerStepsReport strand) {
         return strand.isBackAsBefore()
                 && strand.failure().filter(f -> f.step().changes()).isPresent();
     }
 
     /** Whether a candidate whose promotion failed may take writes nevertheless. */
-    static boolean isHalfPromoted(StrandReport failed) {
+    static boolean isHalfPromoted(ServerStepsReport failed) {
         return failed.failure()
                 .map(f -> f.step() instanceof Step.SetReadOnly && f.outcome().isEffectUnknown())
                 .orElse(true);
@@ -164,7 +164,7 @@ public final class Progress {
      *
      * @param report all that was done to promote it
      */
-    static Measurement without(PlanReport report, StrandReport failed, Measurement measurement) {
+    static Measurement without(PlanReport report, ServerStepsReport failed, Measurement measurement) {
         String reason = failed.stateLeft();
         boolean isReset = report.strands().stream()
                 .anyMatch(s -> s.key().equals(failed.key()) && s.hasDone(Step.ResetReplication.class));
@@ -177,7 +177,7 @@ public final class Progress {
     }
 
     /** Whether a replica that failed to follow has at least been pointed at the successor and started. */
-    public static boolean isOnItsWay(StrandReport strand) {
+    public static boolean isOnItsWay(ServerStepsReport strand) {
         return strand.hasDone(Step.ChangeSource.class) && strand.hasDone(Step.StartReplication.class);
     }
 }

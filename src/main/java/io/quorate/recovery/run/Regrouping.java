@@ -4,12 +4,12 @@ import io.quorate.model.BinlogCoordinates;
 import io.quorate.model.InstanceKey;
 import io.quorate.model.Member;
 import io.quorate.model.RecoveryRecord;
+import io.quorate.operations.executor.ServerStepsReport;
 import io.quorate.operations.plan.EventHandover;
 import io.quorate.operations.plan.Plan;
 import io.quorate.operations.plan.Position;
 import io.quorate.operations.plan.Step;
 import io.quorate.operations.plan.Strand;
-import io.quorate.operations.run.StrandReport;
 import io.quorate.recovery.plan.DeadPrimaryPlanner;
 import io.quorate.recovery.plan.Measurement;
 import io.quorate.recovery.plan.PrimaryFailure;
@@ -33,13 +33,13 @@ import java.util.stream.Stream;
  */
 final class Regrouping {
 
-    private final Workplace place;
+    private final RecoveryContext place;
     private final DeadPrimaryPlanner planner;
     private final Aftermath aftermath;
     private final Progress progress;
     private final ReplicaMoves moves;
 
-    Regrouping(Workplace place, DeadPrimaryPlanner planner, Progress progress) {
+    Regrouping(RecoveryContext place, DeadPrimaryPlanner planner, Progress progress) {
         this.place = place;
         this.planner = planner;
         this.aftermath = new Aftermath(place.assignment(), place.policy());
@@ -54,7 +54,7 @@ final class Regrouping {
         plan.lossNotes().forEach(progress::error);
         progress.without(plan.loss());
         plan.lost().forEach(progress::lose);
-        Surroundings with = place.with();
+        RecoveryServices with = place.with();
         place.agree(aftermath.ofPromotion(successor, with));
         CompletionStage<BinlogCoordinates> coordinates = place.endOfLog(successor);
         return moves.run(plan.following(), measurement.readings()).thenCompose(moved -> {
@@ -103,7 +103,7 @@ final class Regrouping {
                 cutOff.add(key);
             }
         });
-        for (StrandReport strand : moved.report().failures()) {
+        for (ServerStepsReport strand : moved.report().failures()) {
             progress.error(strand.stateLeft());
             if (ReplicaMoves.isStuck(strand)) {
                 pending.put(strand.key(), strand.stateLeft());

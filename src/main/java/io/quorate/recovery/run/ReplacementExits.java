@@ -2,8 +2,8 @@ package io.quorate.recovery.run;
 
 import io.quorate.model.InstanceKey;
 import io.quorate.model.RecoveryRecord;
+import io.quorate.operations.executor.PlanReport;
 import io.quorate.operations.plan.Plan;
-import io.quorate.operations.run.PlanReport;
 import io.quorate.recovery.plan.Freeze;
 import io.quorate.recovery.plan.Preparation;
 import io.quorate.recovery.plan.PrimaryFailure;
@@ -16,7 +16,7 @@ import java.util.concurrent.CompletionStage;
 /** The ways in which a {@link PrimaryReplacement} ends without a new primary, and what each of them undoes. */
 final class ReplacementExits {
 
-    private final Workplace place;
+    private final RecoveryContext place;
     private final Progress progress;
     private final LivingPrimary living;
     private final CatchUpUndo catchUps;
@@ -24,7 +24,7 @@ final class ReplacementExits {
     /** Whether more was done to a server than to stop its I/O thread. */
     private boolean isCandidateChanged;
 
-    ReplacementExits(Workplace place, Progress progress, LivingPrimary living) {
+    ReplacementExits(RecoveryContext place, Progress progress, LivingPrimary living) {
         this.place = place;
         this.progress = progress;
         this.living = living;

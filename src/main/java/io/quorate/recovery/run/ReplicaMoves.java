@@ -4,13 +4,13 @@ import io.quorate.model.InstanceKey;
 import io.quorate.model.Member;
 import io.quorate.model.ProbeFailure;
 import io.quorate.model.ServerStatus;
+import io.quorate.operations.executor.PlanReport;
+import io.quorate.operations.executor.ServerStepsReport;
 import io.quorate.operations.plan.Plan;
 import io.quorate.operations.plan.Stage;
 import io.quorate.operations.plan.Step;
 import io.quorate.operations.plan.Strand;
-import io.quorate.operations.run.PlanReport;
 import io.quorate.operations.run.StatusWriter;
-import io.quorate.operations.run.StrandReport;
 import io.quorate.recovery.plan.Reading;
 import io.quorate.recovery.plan.RepointSteps;
 import io.quorate.statemachine.Outcome;
@@ -60,10 +60,10 @@ public final class ReplicaMoves {
         }
     }
 
-    private final Workplace place;
+    private final RecoveryContext place;
     private final Limit limit;
 
-    public ReplicaMoves(Workplace place, Limit limit) {
+    public ReplicaMoves(RecoveryContext place, Limit limit) {
         this.place = place;
         this.limit = limit;
     }
@@ -131,7 +131,7 @@ public final class ReplicaMoves {
     }
 
     /** Whether the replica answered, but could not stop or could not finish applying. */
-    public static boolean isStuck(StrandReport strand) {
+    public static boolean isStuck(ServerStepsReport strand) {
         return strand.failure()
                 .filter(failed -> failed.step() instanceof Step.StopReplication
                         || failed.step() instanceof Step.AwaitRelayLogsApplied)

@@ -8,17 +8,17 @@ import io.quorate.model.ProbeFailure;
 import io.quorate.model.RecoveryRecord;
 import io.quorate.model.ReplicationChannel;
 import io.quorate.model.ServerStatus;
-import io.quorate.mysql.ServerException;
 import io.quorate.mysql.ServerGateway;
+import io.quorate.mysql.sql.ServerException;
+import io.quorate.operations.executor.LeaderLease;
+import io.quorate.operations.executor.PlanExecutor;
+import io.quorate.operations.executor.ServerConnections;
+import io.quorate.operations.executor.ServerStepsReport;
+import io.quorate.operations.executor.StepGuard;
 import io.quorate.operations.plan.Plan;
 import io.quorate.operations.plan.Stage;
 import io.quorate.operations.plan.Strand;
-import io.quorate.operations.run.Fence;
-import io.quorate.operations.run.Lines;
-import io.quorate.operations.run.PlanExecutor;
 import io.quorate.operations.run.StatusWriter;
-import io.quorate.operations.run.StrandReport;
-import io.quorate.operations.run.Tenure;
 import io.quorate.recovery.plan.RetryPlanner;
 import io.quorate.statemachine.ClusterState;
 import java.time.Duration;
@@ -40,14 +40,14 @@ final class RepointRetry {
 
     private final ServerStatus status;
     private final InstanceKey key;
-    private final Surroundings with;
+    private final RecoveryServices with;
     private final StepJournal journal;
     private final Set<String> noted = new HashSet<>();
     private boolean shouldRun;
     private int failures;
     private Instant notBefore = Instant.MIN;
 
-    RepointRetry(ServerStatus status, Surroundings with) {
+    RepointRetry(ServerStatus status, RecoveryServices with) {
         this.status = status;
         this.key = status.key();
         this.with = with;
@@ -62,7 +62,7 @@ final class RepointRetry {
             return CompletableFuture.completedFuture(null);
         }
         RecoveryRecord recovery = found.get();
-        Fence guard = Tenure.now(with.log()).and(() -> objection(recovery));
+        StepGuard guard = LeaderLease.now(with.log()).and(() -> objection(recovery));
         if (guard.objection().isPresent()) {
             return CompletableFuture.completedFuture(null);
         }
@@ -161,15 +161,15 @@ final class RepointRetry {
         }
     }
 
-    private CompletionStage<Void> run(Strand steps, Fence guard) {
-        Lines lines = new Lines(with.gateways());
+    private CompletionStage<Void> run(Strand steps, StepGuard guard) {
+        ServerConnections lines = new ServerConnections(with.gateways());
         return new PlanExecutor(lines, with.operationIo(), with.clock())
                 .run(Plan.of(Stage.of("Repoint " + key, steps)), guard, step -> {})
                 .whenComplete((report, error) -> lines.close())
                 .thenAccept(report -> report.strands().forEach(this::record));
     }
 
-    private void record(StrandReport strand) {
+    private void record(ServerStepsReport strand) {
         strand.failure()
                 .ifPresentOrElse(
                         failed -> {

@@ -15,10 +15,10 @@ import java.util.concurrent.CompletionStage;
  */
 public final class Undertakings {
 
-    private final Workplace place;
+    private final RecoveryContext place;
     private CompletionStage<Optional<String>> latest = CompletableFuture.completedFuture(Optional.empty());
 
-    public Undertakings(Workplace place) {
+    public Undertakings(RecoveryContext place) {
         this.place = place;
     }
 

@@ -4,7 +4,7 @@
  *
  * <p>Ranks no candidates, speaks no SQL, never starts itself again: what it left half-way stands in its steps.
  *
- * <p>Read {@link io.quorate.recovery.run.Recovery} first.
+ * <p>Read {@link io.quorate.recovery.run.actor.Recovery} first.
  */
 @NullMarked
 package io.quorate.recovery.run;

@@ -4,15 +4,8 @@ import akka.actor.typed.ActorSystem;
 import akka.actor.typed.javadsl.Behaviors;
 import com.typesafe.config.ConfigFactory;
 import io.quorate.analysis.AnalysisSettings;
-import io.quorate.app.foresight.LiveForesight;
-import io.quorate.app.foresight.NamedFilters;
-import io.quorate.http.DiscoveryCommands;
-import io.quorate.http.Foresight;
-import io.quorate.http.HostNames;
-import io.quorate.http.HttpServer;
-import io.quorate.http.Ports;
-import io.quorate.http.RecoveryCommands;
 import io.quorate.http.Settings;
+import io.quorate.http.server.HttpServer;
 import io.quorate.model.BinlogCoordinates;
 import io.quorate.model.ClusterFilter;
 import io.quorate.model.FailureSummary;
@@ -20,6 +13,9 @@ import io.quorate.model.InstanceKey;
 import io.quorate.model.Observation;
 import io.quorate.model.RecoveryKind;
 import io.quorate.model.RecoveryRecord;
+import io.quorate.publishing.HostNames;
+import io.quorate.readiness.LiveReadiness;
+import io.quorate.readiness.NamedFilters;
 import io.quorate.readmodel.ClusterNaming;
 import io.quorate.readmodel.FakeLog;
 import io.quorate.readmodel.LiveReadModel;
@@ -28,6 +24,10 @@ import io.quorate.readmodel.ProbeSamples;
 import io.quorate.readmodel.SampleServers;
 import io.quorate.recovery.plan.RecoveryPolicy;
 import io.quorate.recovery.plan.outlook.Outlooks;
+import io.quorate.service.port.DiscoveryCommands;
+import io.quorate.service.port.Ports;
+import io.quorate.service.port.ReadinessQueries;
+import io.quorate.service.port.RecoveryCommands;
 import io.quorate.statemachine.Change;
 import io.quorate.statemachine.RecoveryChange;
 import java.net.InetAddress;
@@ -154,17 +154,17 @@ final class PageNode implements AutoCloseable {
     }
 
     /** Only the cluster {@code shop} is recovered. */
-    private Foresight foresight() {
+    private ReadinessQueries foresight() {
         ClusterFilter shop = ClusterFilter.of(List.of("alias=shop"));
         RecoveryPolicy policy = RecoveryPolicy.DEFAULT.with(RecoveryPolicy.Scope.DEFAULT.withPrimaries(shop));
-        return new LiveForesight(
+        return new LiveReadiness(
                 readModel,
                 cluster -> new Outlooks.Rules(policy, AnalysisSettings.DEFAULT),
                 () -> NamedFilters.NONE,
                 InstantSource.fixed(NOW));
     }
 
-    private record NoRecovery(Foresight foresight) implements RecoveryCommands {
+    private record NoRecovery(ReadinessQueries foresight) implements RecoveryCommands {
         @Override
         public CompletionStage<Recovered> recover(
                 InstanceKey failed, Optional<InstanceKey> candidate, boolean skipHooks) {

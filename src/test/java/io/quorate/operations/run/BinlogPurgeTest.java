@@ -3,7 +3,8 @@ package io.quorate.operations.run;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.mysql.BinaryLogFile;
-import io.quorate.mysql.ServerException;
+import io.quorate.mysql.sql.ServerException;
+import io.quorate.operations.executor.ActionCalls;
 import io.quorate.operations.plan.ServerAction;
 import java.util.ArrayList;
 import java.util.List;

@@ -1,6 +1,6 @@
 package io.quorate.operations.run;
 
-import io.quorate.mysql.ServerException;
+import io.quorate.mysql.sql.ServerException;
 
 /** The binary log of a {@link FakeServer}, which can be written to and holds nothing. */
 record FakeBinaryLog(FakeServer server) implements EmptyLogs {

@@ -13,7 +13,7 @@ import io.quorate.model.ThreadState;
 import io.quorate.model.gtid.GtidSet;
 import io.quorate.mysql.Cloning;
 import io.quorate.mysql.ReplicationStatus;
-import io.quorate.mysql.ServerException;
+import io.quorate.mysql.sql.ServerException;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -185,7 +185,7 @@ public final class FakeServer {
     }
 
     /** Its clone plugin. */
-    synchronized void clonesBy(Cloning plugin) {
+    public synchronized void clonesBy(Cloning plugin) {
         cloning = Optional.of(plugin);
     }
 

@@ -55,7 +55,7 @@ class OperationWorkTest {
     private final Previews previews = new Previews();
     private final Operation relocation = new Relocate(key("db2"), key("db3"));
 
-    private final Workshop workshop = new Workshop(
+    private final OperationServices workshop = new OperationServices(
             "node1",
             log,
             servers,

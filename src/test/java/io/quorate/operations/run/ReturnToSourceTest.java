@@ -5,6 +5,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.quorate.model.BinlogCoordinates;
 import io.quorate.model.InstanceKey;
 import io.quorate.model.Topologies;
+import io.quorate.operations.executor.PlanExecutor;
+import io.quorate.operations.executor.ServerConnections;
+import io.quorate.operations.executor.ServerStepsReport;
+import io.quorate.operations.executor.StepGuard;
 import io.quorate.operations.plan.Plan;
 import io.quorate.operations.plan.Position;
 import io.quorate.operations.plan.ReturnToSource;
@@ -45,7 +49,7 @@ class ReturnToSourceTest {
     @Test
     void itGoesBackIfItHasExecutedNothingThere() {
         replica.before("start", servers.server("db2")::die);
-        StrandReport report = move();
+        ServerStepsReport report = move();
         assertThat(replica.source()).contains(OLD);
         assertThat(report.isBackAsBefore()).isTrue();
     }
@@ -56,7 +60,7 @@ class ReturnToSourceTest {
             replica.executeTo(BinlogCoordinates.binary("bin.000004", 950));
             servers.server("db2").die();
         });
-        StrandReport report = move();
+        ServerStepsReport report = move();
         assertThat(replica.source()).contains(NEW);
         assertThat(replica.isIoRunning()).isTrue();
         assertThat(report.isBackAsBefore()).isFalse();
@@ -65,7 +69,7 @@ class ReturnToSourceTest {
                 .contains("stays there");
     }
 
-    private StrandReport move() {
+    private ServerStepsReport move() {
         Step stop = new Step.StopReplication(REPLICA, "", Step.Threads.BOTH);
         Step start = new Step.StartReplication(REPLICA, "", Step.Threads.BOTH);
         Strand strand = new Strand(
@@ -78,8 +82,8 @@ class ReturnToSourceTest {
                         start,
                         new Step.AwaitReplicating(REPLICA, "", Duration.ofMillis(50))),
                 List.of(stop, new ReturnToSource(REPLICA, "", OLD, new Position.ExecutedBy(REPLICA, "")), start));
-        return new PlanExecutor(new Lines(servers), blocking, InstantSource.system())
-                .run(Plan.of(Stage.of("Move it", strand)), Fence.OPEN, step -> {})
+        return new PlanExecutor(new ServerConnections(servers), blocking, InstantSource.system())
+                .run(Plan.of(Stage.of("Move it", strand)), StepGuard.OPEN, step -> {})
                 .toCompletableFuture()
                 .join()
                 .strands()

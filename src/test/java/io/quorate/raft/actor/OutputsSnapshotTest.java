@@ -69,7 +69,7 @@ class OutputsSnapshotTest {
                         TestInbox.<SnapshotVault.Answer>create().getRef(),
                         TestInbox.<Applier.Event>create().getRef(),
                         index -> {}),
-                new Mailroom(settings, LIFE, deaf(), 1),
+                new PeerRouter(settings, LIFE, deaf(), 1),
                 new Admission(settings, LIFE));
     }
 

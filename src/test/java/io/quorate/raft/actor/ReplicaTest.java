@@ -78,7 +78,7 @@ class ReplicaTest {
                 core.start(DurableState.EMPTY, System.nanoTime(), 1),
                 board,
                 crew,
-                new Mailroom(settings, LIFE, recording(), 1),
+                new PeerRouter(settings, LIFE, recording(), 1),
                 new Admission(settings, LIFE));
         return Replica.create(context, outputs, new Deadlines(Duration.ofSeconds(10)), Duration.ofMillis(10));
     }));

@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import akka.actor.testkit.typed.javadsl.ActorTestKit;
 import io.quorate.model.Topologies;
-import io.quorate.operations.run.Tenure;
+import io.quorate.operations.executor.LeaderLease;
 import io.quorate.recovery.plan.DeadPrimaryPlanner;
 import io.quorate.recovery.plan.LastWrites;
 import io.quorate.recovery.plan.PrimaryFailure;
@@ -48,8 +48,8 @@ class DeliveryTest {
 
     private PrimaryFailure awaited() throws Exception {
         Assignment assignment = incident.forced(Optional.empty());
-        try (Workplace place =
-                new Workplace(assignment, incident.surroundings(), Tenure.now(incident.log), Optional::empty)) {
+        try (RecoveryContext place = new RecoveryContext(
+                assignment, incident.surroundings(), LeaderLease.now(incident.log), Optional::empty)) {
             Delivery delivery = new Delivery(place, new DeadPrimaryPlanner(place.policy()), Duration.ofMillis(100));
             return delivery.await(
                             new PrimaryFailure(assignment.topology(), Topologies.key("db1"), Optional.empty()), false)

@@ -22,6 +22,7 @@ import io.quorate.operations.run.FakeServers;
 import io.quorate.policy.ClusterPolicy;
 import io.quorate.policy.Policies;
 import io.quorate.recovery.plan.RecoveryPolicy;
+import io.quorate.recovery.run.actor.Recovery;
 import java.time.Duration;
 import java.time.InstantSource;
 import java.util.ArrayList;
@@ -35,23 +36,24 @@ import java.util.concurrent.ExecutorService;
 import java.util.function.Consumer;
 
 /** A dead primary, as drawn, and everything a recovery of it works with. */
-final class Incident {
+public final class Incident {
 
-    static final String UID = "uid-1";
+    public static final String UID = "uid-1";
     private static final String HOOK_SET = "billing";
     private static final Duration AT_MOST = Duration.ofSeconds(60);
 
-    final FakeServers servers;
-    final FakeLog log = new FakeLog();
-    final WorkInProgress work = new WorkInProgress();
-    final Map<HookPoint, HookContext> told = Collections.synchronizedMap(new EnumMap<>(HookPoint.class));
-    final List<HookPoint> points = Collections.synchronizedList(new ArrayList<>());
+    public final FakeServers servers;
+    public final FakeLog log = new FakeLog();
+    public final WorkInProgress work = new WorkInProgress();
+    public final Map<HookPoint, HookContext> told = Collections.synchronizedMap(new EnumMap<>(HookPoint.class));
+    public final List<HookPoint> points = Collections.synchronizedList(new ArrayList<>());
     /** What happens while hooks of a point run. */
-    final Map<HookPoint, Runnable> meanwhile = new EnumMap<>(HookPoint.class);
+    public final Map<HookPoint, Runnable> meanwhile = new EnumMap<>(HookPoint.class);
 
-    RecoveryPolicy policy = RecoveryPolicy.DEFAULT.with(RecoveryPolicy.Scope.DEFAULT.withPrimaries(ClusterFilter.ALL));
+    public RecoveryPolicy policy =
+            RecoveryPolicy.DEFAULT.with(RecoveryPolicy.Scope.DEFAULT.withPrimaries(ClusterFilter.ALL));
     HookSettings hooks = HookSettings.none();
-    String clusterDomain = "";
+    public String clusterDomain = "";
     String alias = "orders";
     private final ActorTestKit kit;
     private final ExecutorService blocking;
@@ -61,7 +63,7 @@ final class Incident {
     private String analysis = "DeadMaster";
     private RecoveryKind kind = RecoveryKind.PRIMARY;
 
-    Incident(ActorTestKit kit, ExecutorService blocking, String drawing) {
+    public Incident(ActorTestKit kit, ExecutorService blocking, String drawing) {
         this.kit = kit;
         this.blocking = blocking;
         this.topology = Topologies.parse(drawing);
@@ -71,7 +73,7 @@ final class Incident {
     }
 
     /** The commands of one hook list. */
-    Incident hook(HookPoint point, String command, Duration timeout) {
+    public Incident hook(HookPoint point, String command, Duration timeout) {
         hooks = HookSettings.of(Map.of(point, List.of(command)), "bash", timeout, Set.of());
         return this;
     }
@@ -84,7 +86,7 @@ final class Incident {
         return this;
     }
 
-    FailureSummary failure() {
+    public FailureSummary failure() {
         List<InstanceKey> replicas =
                 topology.replicasOf(failed).stream().map(Member::key).toList();
         return new FailureSummary(
@@ -101,34 +103,34 @@ final class Incident {
                 "");
     }
 
-    Assignment automatic() {
+    public Assignment automatic() {
         return Assignment.automatic(UID, failure(), Optional.of(kind), topology);
     }
 
-    Assignment forced(Optional<String> candidate) {
+    public Assignment forced(Optional<String> candidate) {
         return Assignment.forced(UID, failure(), kind, topology, candidate.map(Topologies::key), false);
     }
 
-    Ended recover() {
+    public Ended recover() {
         return recover(automatic());
     }
 
-    Ended recover(Assignment assignment) {
+    public Ended recover(Assignment assignment) {
         start(assignment);
         return await();
     }
 
-    Ended await() {
+    public Ended await() {
         return probe.receiveMessage(AT_MOST);
     }
 
-    ActorRef<Recovery.Command> start(Assignment assignment) {
+    public ActorRef<Recovery.Command> start(Assignment assignment) {
         return kit.spawn(Recovery.create(assignment, surroundings(), probe.ref()));
     }
 
-    Surroundings surroundings() {
+    RecoveryServices surroundings() {
         HookRunner runner = HookRunner.of(hooks);
-        Surroundings.Hooks recorded = (point, values, listener) -> {
+        RecoveryServices.Hooks recorded = (point, values, listener) -> {
             if (values instanceof HookContext context) {
                 told.put(point, context);
             }
@@ -136,7 +138,7 @@ final class Incident {
             meanwhile.getOrDefault(point, () -> {}).run();
             return runner.run(point, values, listener);
         };
-        return new Surroundings(
+        return new RecoveryServices(
                 "n1",
                 log,
                 servers,
@@ -150,7 +152,7 @@ final class Incident {
     }
 
     /** Hooks that stand in one set only: whoever does not ask for that has none. */
-    private record InSets(Surroundings.Hooks ofSet) implements Surroundings.Hooks {
+    private record InSets(RecoveryServices.Hooks ofSet) implements RecoveryServices.Hooks {
 
         @Override
         public HookResult run(HookPoint point, HookValues values, Consumer<HookEvent> listener) {
@@ -158,24 +160,24 @@ final class Incident {
         }
 
         @Override
-        public Surroundings.Hooks ofSet(String name) {
+        public RecoveryServices.Hooks ofSet(String name) {
             return name.equals(HOOK_SET) ? ofSet : this;
         }
     }
 
     /** The result of a recovery that came to its end. */
-    static RecoveryRecord.Result result(Ended ended) {
+    public static RecoveryRecord.Result result(Ended ended) {
         if (ended instanceof Ended.Completed completed) {
             return completed.result();
         }
         throw new AssertionError("not completed: " + ended);
     }
 
-    RecoveryRecord record() {
+    public RecoveryRecord record() {
         return log.state().recoveries().recovery(UID).orElseThrow();
     }
 
-    List<String> steps() {
+    public List<String> steps() {
         return log.steps(UID);
     }
 }

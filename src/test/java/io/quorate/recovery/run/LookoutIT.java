@@ -4,9 +4,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.model.InstanceKey;
 import io.quorate.model.Secret;
-import io.quorate.mysql.JdbcServerGateways;
 import io.quorate.mysql.ServerGateways;
 import io.quorate.mysql.Settings;
+import io.quorate.mysql.jdbc.JdbcServerGateways;
 import io.quorate.sandbox.SandboxServer;
 import io.quorate.sandbox.ServerDistribution;
 import io.quorate.sandbox.StallableLink;

@@ -20,13 +20,14 @@ import io.quorate.model.gtid.ErrantGtids;
 import io.quorate.model.gtid.GtidSet;
 import io.quorate.model.gtid.GtidSource;
 import io.quorate.model.gtid.Lineage;
-import io.quorate.mysql.JdbcServerGateways;
 import io.quorate.mysql.ReplicationStatus;
-import io.quorate.mysql.ServerException;
 import io.quorate.mysql.ServerGateway;
 import io.quorate.mysql.Settings;
+import io.quorate.mysql.jdbc.JdbcServerGateways;
+import io.quorate.mysql.sql.ServerException;
 import io.quorate.policy.Policies;
 import io.quorate.recovery.plan.RecoveryPolicy;
+import io.quorate.recovery.run.actor.Recovery;
 import io.quorate.sandbox.ReplicaSpec;
 import io.quorate.sandbox.SandboxServer;
 import io.quorate.sandbox.SandboxTopology;
@@ -205,7 +206,7 @@ class RecoveryRunIT {
         FakeLog log = new FakeLog();
         RecoveryPolicy policy =
                 RecoveryPolicy.DEFAULT.with(RecoveryPolicy.Scope.DEFAULT.withPrimaries(ClusterFilter.ALL));
-        Surroundings with = new Surroundings(
+        RecoveryServices with = new RecoveryServices(
                 "n1",
                 log,
                 gateways,

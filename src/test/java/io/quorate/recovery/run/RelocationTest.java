@@ -15,6 +15,7 @@ import io.quorate.model.Topologies;
 import io.quorate.model.Topology;
 import io.quorate.operations.run.FakeServer;
 import io.quorate.recovery.plan.RecoveryPolicy;
+import io.quorate.recovery.run.actor.Recovery;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutorService;

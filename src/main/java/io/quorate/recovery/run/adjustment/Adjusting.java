@@ -6,15 +6,15 @@ import io.quorate.model.InstanceKey;
 import io.quorate.model.Member;
 import io.quorate.model.RecoveryRecord;
 import io.quorate.model.Topology;
+import io.quorate.operations.executor.PlanReport;
 import io.quorate.operations.plan.Plan;
 import io.quorate.operations.plan.Planned;
 import io.quorate.operations.plan.Situation;
 import io.quorate.operations.run.FreshLook;
-import io.quorate.operations.run.PlanReport;
 import io.quorate.recovery.plan.adjustment.Adjustment;
 import io.quorate.recovery.run.Progress;
+import io.quorate.recovery.run.RecoveryContext;
 import io.quorate.recovery.run.Repair;
-import io.quorate.recovery.run.Workplace;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -28,12 +28,12 @@ public final class Adjusting implements Repair {
 
     private static final Duration LOOK_LIMIT = Duration.ofSeconds(2);
 
-    private final Workplace place;
+    private final RecoveryContext place;
     private final Adjustment adjustment;
     private final InstanceKey primary;
     private final Progress progress = new Progress();
 
-    public Adjusting(Workplace place, Adjustment adjustment) {
+    public Adjusting(RecoveryContext place, Adjustment adjustment) {
         this.place = place;
         this.adjustment = adjustment;
         this.primary = place.assignment().failure().key();

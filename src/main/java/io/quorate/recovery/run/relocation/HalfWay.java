@@ -1,12 +1,12 @@
 package io.quorate.recovery.run.relocation;
 
+import io.quorate.operations.executor.PlanReport;
+import io.quorate.operations.executor.ServerStepsReport;
 import io.quorate.operations.plan.Plan;
 import io.quorate.operations.plan.Stage;
 import io.quorate.operations.plan.Step;
 import io.quorate.operations.plan.Strand;
 import io.quorate.operations.plan.Strand.IfItFails;
-import io.quorate.operations.run.PlanReport;
-import io.quorate.operations.run.StrandReport;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
@@ -27,7 +27,7 @@ final class HalfWay {
                 : Plan.of(new Stage("Start replicas that were stopped to be moved", strands));
     }
 
-    private static Optional<Step> start(StrandReport strand) {
+    private static Optional<Step> start(ServerStepsReport strand) {
         boolean isStopped = strand.hasDone(Step.StopReplication.class) && !strand.hasDone(Step.StartReplication.class);
         return isStopped
                 ? Stream.concat(strand.strand().steps().stream(), strand.strand().otherwise().stream())

@@ -2,8 +2,8 @@ package io.quorate.recovery.run.relocation;
 
 import io.quorate.model.InstanceKey;
 import io.quorate.model.Topology;
-import io.quorate.operations.run.PlanReport;
-import io.quorate.operations.run.StrandReport;
+import io.quorate.operations.executor.PlanReport;
+import io.quorate.operations.executor.ServerStepsReport;
 import io.quorate.recovery.plan.relocation.Round;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -48,7 +48,7 @@ final class Moves {
     List<InstanceKey> arrived(PlanReport report) {
         return report.strands().stream()
                 .filter(strand -> strand.isDone())
-                .map(StrandReport::key)
+                .map(ServerStepsReport::key)
                 .toList();
     }
 
@@ -56,7 +56,7 @@ final class Moves {
     List<InstanceKey> adrift(PlanReport report) {
         return report.failures().stream()
                 .filter(strand -> !strand.isBackAsBefore())
-                .map(StrandReport::key)
+                .map(ServerStepsReport::key)
                 .toList();
     }
 

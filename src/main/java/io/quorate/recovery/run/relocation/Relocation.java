@@ -4,8 +4,8 @@ import io.quorate.model.Instance;
 import io.quorate.model.InstanceKey;
 import io.quorate.model.Member;
 import io.quorate.model.RecoveryRecord;
+import io.quorate.operations.executor.PlanReport;
 import io.quorate.operations.run.FreshLook;
-import io.quorate.operations.run.PlanReport;
 import io.quorate.recovery.plan.Reading;
 import io.quorate.recovery.plan.relocation.RelocationPlanner;
 import io.quorate.recovery.plan.relocation.Round;
@@ -13,10 +13,10 @@ import io.quorate.recovery.plan.relocation.Stranded;
 import io.quorate.recovery.run.Assignment;
 import io.quorate.recovery.run.Blockages;
 import io.quorate.recovery.run.Progress;
+import io.quorate.recovery.run.RecoveryContext;
 import io.quorate.recovery.run.Repair;
 import io.quorate.recovery.run.ReplicaMoves;
 import io.quorate.recovery.run.Undertakings;
-import io.quorate.recovery.run.Workplace;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
@@ -40,7 +40,7 @@ public final class Relocation implements Repair {
     /** What does not answer within this time is not waited for any longer. */
     private static final Duration LOOK_LIMIT = Duration.ofSeconds(2);
 
-    private final Workplace place;
+    private final RecoveryContext place;
     private final RelocationPlanner planner;
     private final Stranded diagnosed;
     private final Undertakings undertakings;
@@ -50,7 +50,7 @@ public final class Relocation implements Repair {
     private final Map<InstanceKey, Reading> blocked = new HashMap<>();
     private final Map<InstanceKey, String> pending = new TreeMap<>();
 
-    public Relocation(Workplace place, RelocationPlanner planner) {
+    public Relocation(RecoveryContext place, RelocationPlanner planner) {
         Assignment assignment = place.assignment();
         this.place = place;
         this.planner = planner;

@@ -4,14 +4,14 @@ import io.quorate.model.BinlogCoordinates;
 import io.quorate.model.InstanceKey;
 import io.quorate.model.RecoveryRecord;
 import io.quorate.model.Topology;
+import io.quorate.operations.executor.PlanReport;
+import io.quorate.operations.executor.ServerStepsReport;
 import io.quorate.operations.plan.Plan;
-import io.quorate.operations.run.PlanReport;
-import io.quorate.operations.run.StrandReport;
 import io.quorate.recovery.plan.takeover.Remainder;
 import io.quorate.recovery.plan.takeover.TakeoverPolicy;
 import io.quorate.recovery.run.Aftermath;
 import io.quorate.recovery.run.HookContexts;
-import io.quorate.recovery.run.Workplace;
+import io.quorate.recovery.run.RecoveryContext;
 import io.quorate.statemachine.RecoveryChange.RecordUndertaking;
 import java.time.Duration;
 import java.util.Optional;
@@ -28,13 +28,13 @@ final class Completion implements Work {
     private static final Duration BETWEEN_LOOKS = Duration.ofMillis(500);
     private static final Duration LOOKS_WITHIN = Duration.ofSeconds(10);
 
-    private final Workplace place;
+    private final RecoveryContext place;
     private final RecoveryRecord broken;
     private final TakeoverPolicy policy;
     private final Scout scout;
     private final Ledger ledger = new Ledger();
 
-    Completion(Workplace place, RecoveryRecord broken, TakeoverPolicy policy, Scout scout) {
+    Completion(RecoveryContext place, RecoveryRecord broken, TakeoverPolicy policy, Scout scout) {
         this.place = place;
         this.broken = broken;
         this.policy = policy;
@@ -130,7 +130,7 @@ final class Completion implements Work {
     private CompletionStage<PlanReport> run(Plan part) {
         return place.run(part).thenApply(report -> {
             ledger.took(report);
-            report.failures().stream().map(StrandReport::stateLeft).forEach(ledger::error);
+            report.failures().stream().map(ServerStepsReport::stateLeft).forEach(ledger::error);
             return report;
         });
     }

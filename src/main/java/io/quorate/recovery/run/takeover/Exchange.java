@@ -7,15 +7,15 @@ import io.quorate.model.RecoveryRecord;
 import io.quorate.model.RecoveryRecord.Undertaking;
 import io.quorate.model.gtid.GtidSet;
 import io.quorate.mysql.ReplicationStatus;
-import io.quorate.mysql.ServerException;
+import io.quorate.mysql.sql.ServerException;
+import io.quorate.operations.executor.PlanReport;
+import io.quorate.operations.executor.ServerStepsReport;
 import io.quorate.operations.plan.Plan;
-import io.quorate.operations.run.PlanReport;
-import io.quorate.operations.run.StrandReport;
 import io.quorate.recovery.plan.takeover.TakeoverPlan;
 import io.quorate.recovery.plan.takeover.TakeoverPolicy;
 import io.quorate.recovery.run.Aftermath;
 import io.quorate.recovery.run.HookContexts;
-import io.quorate.recovery.run.Workplace;
+import io.quorate.recovery.run.RecoveryContext;
 import io.quorate.statemachine.RecoveryChange.RecordUndertaking;
 import java.time.Duration;
 import java.util.Optional;
@@ -42,7 +42,7 @@ final class Exchange implements Work {
     /** What slipped in while the primary was being closed is there in a moment. */
     private static final Duration REST = Duration.ofSeconds(5);
 
-    private final Workplace place;
+    private final RecoveryContext place;
     private final TakeoverPlan plan;
     private final TakeoverPolicy policy;
     private final Scout scout;
@@ -52,7 +52,7 @@ final class Exchange implements Work {
     /** Why what comes after the target was opened is left to whoever leads next. */
     private volatile Optional<String> fenced = Optional.empty();
 
-    Exchange(Workplace place, TakeoverPlan plan, TakeoverPolicy policy, Scout scout) {
+    Exchange(RecoveryContext place, TakeoverPlan plan, TakeoverPolicy policy, Scout scout) {
         this.place = place;
         this.plan = plan;
         this.policy = policy;
@@ -166,7 +166,7 @@ final class Exchange implements Work {
     private CompletionStage<PlanReport> run(Plan part) {
         return place.run(part).thenApply(report -> {
             ledger.took(report);
-            report.failures().stream().map(StrandReport::stateLeft).forEach(ledger::error);
+            report.failures().stream().map(ServerStepsReport::stateLeft).forEach(ledger::error);
             if (report.fenced().isPresent()) {
                 fenced = report.fenced();
             }

@@ -5,12 +5,12 @@ import io.quorate.model.Instance;
 import io.quorate.model.InstanceKey;
 import io.quorate.model.Member;
 import io.quorate.model.RecoveryKind;
+import io.quorate.operations.executor.PlanPreview;
 import io.quorate.operations.plan.Checked;
 import io.quorate.operations.plan.Plan;
 import io.quorate.operations.plan.Planned.Refusal;
 import io.quorate.operations.plan.Preview;
 import io.quorate.operations.plan.RefusalCode;
-import io.quorate.operations.run.PlanPreview;
 import io.quorate.recovery.plan.CandidateVerdict;
 import io.quorate.recovery.plan.DeadPrimaryPlanner;
 import io.quorate.recovery.plan.PrimaryFailure;
@@ -20,7 +20,7 @@ import io.quorate.recovery.plan.outlook.Script;
 import io.quorate.recovery.plan.takeover.TakeoverPlanner;
 import io.quorate.recovery.run.Assignment;
 import io.quorate.recovery.run.Ended;
-import io.quorate.recovery.run.Surroundings;
+import io.quorate.recovery.run.RecoveryServices;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -41,7 +41,7 @@ final class ForcedFailover {
     private final RecoveryPolicy policy;
     private final Checked<Member> primary;
 
-    ForcedFailover(Order.Forced order, Surroundings with) {
+    ForcedFailover(Order.Forced order, RecoveryServices with) {
         this.order = order;
         this.policy = with.policies().of(order.known().name()).recovery();
         this.primary = TakeoverPlanner.primaryOf(order.known())

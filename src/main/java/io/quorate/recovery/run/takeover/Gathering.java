@@ -2,14 +2,14 @@ package io.quorate.recovery.run.takeover;
 
 import io.quorate.model.InstanceKey;
 import io.quorate.model.Member;
+import io.quorate.operations.executor.PlanReport;
+import io.quorate.operations.executor.ServerStepsReport;
 import io.quorate.operations.plan.Plan;
 import io.quorate.operations.plan.Situation;
 import io.quorate.operations.plan.move.Relocate;
-import io.quorate.operations.run.PlanReport;
-import io.quorate.operations.run.StrandReport;
 import io.quorate.recovery.plan.takeover.TakeoverPlan;
 import io.quorate.recovery.plan.takeover.TakeoverPolicy;
-import io.quorate.recovery.run.Workplace;
+import io.quorate.recovery.run.RecoveryContext;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -21,12 +21,12 @@ import java.util.concurrent.CompletionStage;
  */
 final class Gathering {
 
-    private final Workplace place;
+    private final RecoveryContext place;
     private final TakeoverPolicy policy;
     private final Scout scout;
     private final Ledger ledger;
 
-    Gathering(Workplace place, TakeoverPolicy policy, Scout scout, Ledger ledger) {
+    Gathering(RecoveryContext place, TakeoverPolicy policy, Scout scout, Ledger ledger) {
         this.place = place;
         this.policy = policy;
         this.scout = scout;
@@ -52,7 +52,7 @@ final class Gathering {
         return place.run(plans.get(index)).thenCompose(report -> {
             ledger.took(report);
             List<String> failures =
-                    report.failures().stream().map(StrandReport::stateLeft).toList();
+                    report.failures().stream().map(ServerStepsReport::stateLeft).toList();
             return failures.isEmpty() && report.fenced().isEmpty()
                     ? next(plans, index + 1)
                     : CompletableFuture.completedFuture(new Gathered(failures, report.fenced()));

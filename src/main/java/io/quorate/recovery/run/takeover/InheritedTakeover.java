@@ -4,15 +4,15 @@ import akka.actor.typed.ActorRef;
 import akka.actor.typed.Behavior;
 import akka.actor.typed.javadsl.Behaviors;
 import io.quorate.model.RecoveryRecord;
-import io.quorate.operations.run.Lines;
+import io.quorate.operations.executor.ServerConnections;
 import io.quorate.recovery.plan.takeover.TakeoverPlan;
 import io.quorate.recovery.plan.takeover.TakeoverPlanner;
 import io.quorate.recovery.plan.takeover.TakeoverPolicy;
 import io.quorate.recovery.run.Assignment;
 import io.quorate.recovery.run.Ended;
-import io.quorate.recovery.run.Recovery;
-import io.quorate.recovery.run.Surroundings;
-import io.quorate.recovery.run.Workplace;
+import io.quorate.recovery.run.RecoveryContext;
+import io.quorate.recovery.run.RecoveryServices;
+import io.quorate.recovery.run.actor.Recovery;
 import java.util.Optional;
 
 /** A takeover whose node is gone, for whoever leads now. */
@@ -20,9 +20,9 @@ public final class InheritedTakeover implements Takeover.Job {
 
     private final Assignment assignment;
     private final RecoveryRecord broken;
-    private final Surroundings with;
+    private final RecoveryServices with;
 
-    private InheritedTakeover(Assignment assignment, RecoveryRecord broken, Surroundings with) {
+    private InheritedTakeover(Assignment assignment, RecoveryRecord broken, RecoveryServices with) {
         this.assignment = assignment;
         this.broken = broken;
         this.with = with;
@@ -33,7 +33,8 @@ public final class InheritedTakeover implements Takeover.Job {
      *
      * @param assignment has a predecessor
      */
-    public static Behavior<Recovery.Command> create(Assignment assignment, Surroundings with, ActorRef<Ended> replyTo) {
+    public static Behavior<Recovery.Command> create(
+            Assignment assignment, RecoveryServices with, ActorRef<Ended> replyTo) {
         RecoveryRecord broken = assignment.predecessor().orElseThrow();
         return Behaviors.setup(context -> {
             ActorRef<TakeoverReport> onEnd = context.messageAdapter(TakeoverReport.class, report -> {
@@ -72,15 +73,15 @@ public final class InheritedTakeover implements Takeover.Job {
     }
 
     @Override
-    public Work remainder(Workplace place, RecoveryRecord own) {
+    public Work remainder(RecoveryContext place, RecoveryRecord own) {
         return begin(place);
     }
 
     @Override
-    public Work begin(Workplace place) {
+    public Work begin(RecoveryContext place) {
         TakeoverPolicy policy = new TakeoverPolicy(
                 place.policy(), TakeoverPolicy.DEFAULT.operations(), TakeoverPolicy.DEFAULT.window());
-        Lines lines = place.lines();
+        ServerConnections lines = place.lines();
         return new Completion(place, broken, policy, new Scout(with, new TakeoverPlanner(policy), lines));
     }
 }

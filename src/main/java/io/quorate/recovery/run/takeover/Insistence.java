@@ -1,6 +1,6 @@
 package io.quorate.recovery.run.takeover;
 
-import io.quorate.operations.run.PlanReport;
+import io.quorate.operations.executor.PlanReport;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;

@@ -3,7 +3,7 @@ package io.quorate.recovery.run.takeover;
 import io.quorate.model.BinlogCoordinates;
 import io.quorate.model.InstanceKey;
 import io.quorate.model.RecoveryRecord;
-import io.quorate.operations.run.PlanReport;
+import io.quorate.operations.executor.PlanReport;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;

@@ -9,7 +9,7 @@ import io.quorate.model.Topology;
 import io.quorate.recovery.plan.takeover.TakeoverPlan;
 import io.quorate.recovery.plan.takeover.TakeoverPolicy;
 import io.quorate.recovery.run.Assignment;
-import io.quorate.recovery.run.Workplace;
+import io.quorate.recovery.run.RecoveryContext;
 import java.util.List;
 import java.util.Optional;
 
@@ -73,12 +73,12 @@ record NewTakeover(Assignment assignment, TakeoverPlan planned, TakeoverPolicy p
     }
 
     @Override
-    public Work begin(Workplace place) {
+    public Work begin(RecoveryContext place) {
         return new Exchange(place, planned, policy, scout);
     }
 
     @Override
-    public Work remainder(Workplace place, RecoveryRecord own) {
+    public Work remainder(RecoveryContext place, RecoveryRecord own) {
         return new Completion(place, own, policy, scout);
     }
 }

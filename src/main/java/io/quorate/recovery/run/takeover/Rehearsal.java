@@ -7,11 +7,11 @@ import io.quorate.model.InstanceKey;
 import io.quorate.model.ReplicationChannel;
 import io.quorate.model.gtid.GtidSet;
 import io.quorate.mysql.ReplicationStatus;
-import io.quorate.mysql.ServerException;
 import io.quorate.mysql.ServerGateway;
+import io.quorate.mysql.sql.ServerException;
 import io.quorate.recovery.plan.takeover.TakeoverPlan;
 import io.quorate.recovery.plan.takeover.TakeoverPolicy;
-import io.quorate.recovery.run.Workplace;
+import io.quorate.recovery.run.RecoveryContext;
 import java.time.Duration;
 import java.util.Collection;
 import java.util.Optional;
@@ -33,12 +33,12 @@ final class Rehearsal {
     /** For what is asked besides waiting. */
     private static final Duration ANSWER = Duration.ofSeconds(5);
 
-    private final Workplace place;
+    private final RecoveryContext place;
     private final TakeoverPlan plan;
     private final TakeoverPolicy policy;
     private final Scout scout;
 
-    Rehearsal(Workplace place, TakeoverPlan plan, TakeoverPolicy policy, Scout scout) {
+    Rehearsal(RecoveryContext place, TakeoverPlan plan, TakeoverPolicy policy, Scout scout) {
         this.place = place;
         this.plan = plan;
         this.policy = policy;

@@ -2,12 +2,12 @@ package io.quorate.recovery.run.takeover;
 
 import io.quorate.model.ReplicationChannel;
 import io.quorate.mysql.ReplicationStatus;
-import io.quorate.mysql.ServerException;
 import io.quorate.mysql.ServerGateway;
-import io.quorate.operations.run.Fence;
-import io.quorate.operations.run.PlanReport;
+import io.quorate.mysql.sql.ServerException;
+import io.quorate.operations.executor.PlanReport;
+import io.quorate.operations.executor.StepGuard;
 import io.quorate.recovery.plan.takeover.TakeoverPlan;
-import io.quorate.recovery.run.Workplace;
+import io.quorate.recovery.run.RecoveryContext;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -25,13 +25,13 @@ final class Rollback {
     private static final Duration STILL_OURS = Duration.ofSeconds(5);
     private static final Duration LATER = Duration.ofSeconds(2);
 
-    private final Workplace place;
+    private final RecoveryContext place;
     private final TakeoverPlan plan;
     private final Ledger ledger;
     private final Deadline window;
-    private final Fence fence;
+    private final StepGuard fence;
 
-    Rollback(Workplace place, TakeoverPlan plan, Ledger ledger, Deadline window) {
+    Rollback(RecoveryContext place, TakeoverPlan plan, Ledger ledger, Deadline window) {
         this.place = place;
         this.plan = plan;
         this.ledger = ledger;

@@ -7,15 +7,15 @@ import io.quorate.model.RecoveryRecord;
 import io.quorate.model.Topology;
 import io.quorate.mysql.ChannelOption;
 import io.quorate.mysql.ChannelSettings;
-import io.quorate.mysql.ServerException;
+import io.quorate.mysql.sql.ServerException;
+import io.quorate.operations.executor.ServerConnections;
 import io.quorate.operations.run.FreshLook;
-import io.quorate.operations.run.Lines;
 import io.quorate.recovery.plan.takeover.Look;
 import io.quorate.recovery.plan.takeover.Pair;
 import io.quorate.recovery.plan.takeover.TakeoverPlanner;
 import io.quorate.recovery.plan.takeover.TakeoverRequest;
 import io.quorate.recovery.plan.takeover.TakeoverResult;
-import io.quorate.recovery.run.Surroundings;
+import io.quorate.recovery.run.RecoveryServices;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -33,11 +33,11 @@ final class Scout {
     /** Younger transactions come and go. */
     private static final Duration LONG = Duration.ofSeconds(1);
 
-    private final Surroundings with;
+    private final RecoveryServices with;
     private final TakeoverPlanner planner;
-    private final Lines lines;
+    private final ServerConnections lines;
 
-    Scout(Surroundings with, TakeoverPlanner planner, Lines lines) {
+    Scout(RecoveryServices with, TakeoverPlanner planner, ServerConnections lines) {
         this.with = with;
         this.planner = planner;
         this.lines = lines;

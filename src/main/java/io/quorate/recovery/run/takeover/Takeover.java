@@ -13,16 +13,16 @@ import io.quorate.hooks.HookValues;
 import io.quorate.log.ReplicatedLog;
 import io.quorate.model.RecoveryKind;
 import io.quorate.model.RecoveryRecord;
+import io.quorate.operations.executor.LeaderLease;
 import io.quorate.operations.plan.Planned.Refusal;
 import io.quorate.operations.plan.RefusalCode;
-import io.quorate.operations.run.Tenure;
 import io.quorate.recovery.plan.takeover.TakeoverPlan;
 import io.quorate.recovery.run.Abandonment;
 import io.quorate.recovery.run.Assignment;
 import io.quorate.recovery.run.HookContexts;
 import io.quorate.recovery.run.OwedHooks;
-import io.quorate.recovery.run.Surroundings;
-import io.quorate.recovery.run.Workplace;
+import io.quorate.recovery.run.RecoveryContext;
+import io.quorate.recovery.run.RecoveryServices;
 import io.quorate.statemachine.Change;
 import io.quorate.statemachine.Outcome;
 import io.quorate.statemachine.RecoveryChange.OweHooks;
@@ -83,10 +83,10 @@ final class Takeover {
         /** Whom hooks are told of; empty where it is not known. */
         Optional<TakeoverPlan> plan();
 
-        Work begin(Workplace place);
+        Work begin(RecoveryContext place);
 
         /** Ends what was broken off, when this node may go on after all. */
-        Work remainder(Workplace place, RecoveryRecord own);
+        Work remainder(RecoveryContext place, RecoveryRecord own);
     }
 
     /** A lease that lapsed for a moment is back by then; who lost it for good knows. */
@@ -95,29 +95,29 @@ final class Takeover {
     private final ActorContext<Command> context;
     private final Job job;
     private final Assignment assignment;
-    private final Surroundings with;
+    private final RecoveryServices with;
     private final ActorRef<TakeoverReport> replyTo;
     private final ReplicatedLog log;
-    private final Tenure tenure;
-    private final Workplace place;
+    private final LeaderLease tenure;
+    private final RecoveryContext place;
     private final HookContext hookContext;
     private final List<String> failedHooks = new ArrayList<>();
     private boolean isFailover;
 
-    private Takeover(ActorContext<Command> context, Job job, Surroundings with, ActorRef<TakeoverReport> replyTo) {
+    private Takeover(ActorContext<Command> context, Job job, RecoveryServices with, ActorRef<TakeoverReport> replyTo) {
         this.context = context;
         this.job = job;
         this.assignment = job.assignment();
         this.with = with;
         this.replyTo = replyTo;
         this.log = with.log();
-        this.tenure = Tenure.now(log);
-        this.place = new Workplace(assignment, with, tenure, Optional::empty);
+        this.tenure = LeaderLease.now(log);
+        this.place = new RecoveryContext(assignment, with, tenure, Optional::empty);
         this.hookContext = HookContexts.before(assignment, place.policy(), with.node(), place.begun());
     }
 
     /** @param replyTo told once, at the end */
-    static Behavior<Command> create(Job job, Surroundings with, ActorRef<TakeoverReport> replyTo) {
+    static Behavior<Command> create(Job job, RecoveryServices with, ActorRef<TakeoverReport> replyTo) {
         return Behaviors.setup(context -> new Takeover(context, job, with, replyTo).register());
     }
 

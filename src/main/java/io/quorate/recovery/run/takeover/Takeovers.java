@@ -8,19 +8,19 @@ import akka.actor.typed.javadsl.ActorContext;
 import akka.actor.typed.javadsl.Behaviors;
 import akka.actor.typed.javadsl.Receive;
 import io.quorate.model.InstanceKey;
+import io.quorate.operations.executor.PlanPreview;
+import io.quorate.operations.executor.ServerConnections;
 import io.quorate.operations.plan.Planned.Refusal;
 import io.quorate.operations.plan.Preview;
 import io.quorate.operations.plan.RefusalCode;
-import io.quorate.operations.run.Lines;
-import io.quorate.operations.run.PlanPreview;
-import io.quorate.operations.run.Workshop;
+import io.quorate.operations.run.OperationServices;
 import io.quorate.recovery.plan.takeover.TakeoverPlan;
 import io.quorate.recovery.plan.takeover.TakeoverPlanner;
 import io.quorate.recovery.plan.takeover.TakeoverPolicy;
 import io.quorate.recovery.run.Assignment;
 import io.quorate.recovery.run.Ended;
-import io.quorate.recovery.run.Recovery;
-import io.quorate.recovery.run.Surroundings;
+import io.quorate.recovery.run.RecoveryServices;
+import io.quorate.recovery.run.actor.Recovery;
 import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
@@ -42,24 +42,25 @@ public final class Takeovers extends AbstractBehavior<Takeovers.Command> {
     /** Replace the primary though it may live; answered likewise. */
     public record Force(Order.Forced order, ActorRef<TakeoverReport> replyTo) implements Command {}
 
-    private record Explored(Run run, TakeoverPolicy policy, Lines lines, Scout scout, Scout.Findings findings)
+    private record Explored(
+            Run run, TakeoverPolicy policy, ServerConnections lines, Scout scout, Scout.Findings findings)
             implements Command {}
 
-    private record Broke(Lines lines, String reason, ActorRef<TakeoverReport> replyTo) implements Command {}
+    private record Broke(ServerConnections lines, String reason, ActorRef<TakeoverReport> replyTo) implements Command {}
 
     private record Over(TakeoverReport report, Set<InstanceKey> servers, ActorRef<TakeoverReport> replyTo)
             implements Command {}
 
-    private final Surroundings with;
+    private final RecoveryServices with;
     private final Supplier<TakeoverPolicy> common;
-    private final Workshop.Refresher refresher;
+    private final OperationServices.Refresher refresher;
     private long begun;
 
     private Takeovers(
             ActorContext<Command> context,
-            Surroundings with,
+            RecoveryServices with,
             Supplier<TakeoverPolicy> common,
-            Workshop.Refresher refresher) {
+            OperationServices.Refresher refresher) {
         super(context);
         this.with = with;
         this.common = common;
@@ -71,7 +72,7 @@ public final class Takeovers extends AbstractBehavior<Takeovers.Command> {
      * @param refresher asked to look at the servers once they were changed
      */
     public static Behavior<Command> create(
-            Surroundings with, Supplier<TakeoverPolicy> policy, Workshop.Refresher refresher) {
+            RecoveryServices with, Supplier<TakeoverPolicy> policy, OperationServices.Refresher refresher) {
         // A request that cannot be dealt with is no reason to refuse the next one.
         return Behaviors.supervise(Behaviors.<Command>setup(context -> new Takeovers(context, with, policy, refresher)))
                 .onFailure(SupervisorStrategy.resume());
@@ -89,7 +90,7 @@ public final class Takeovers extends AbstractBehavior<Takeovers.Command> {
     }
 
     private Behavior<Command> onRun(Run run) {
-        Lines lines = new Lines(with.gateways());
+        ServerConnections lines = new ServerConnections(with.gateways());
         TakeoverPolicy policy =
                 common.get().with(with.policies().of(run.order().known().name()).recovery());
         Scout scout = new Scout(with, new TakeoverPlanner(policy), lines);

@@ -4,14 +4,14 @@ import io.quorate.model.BinlogCoordinates;
 import io.quorate.model.InstanceKey;
 import io.quorate.model.gtid.GtidSet;
 import io.quorate.mysql.ReplicationStatus;
-import io.quorate.mysql.ServerException;
 import io.quorate.mysql.ServerGateway;
+import io.quorate.mysql.sql.ServerException;
+import io.quorate.operations.executor.PlanReport;
+import io.quorate.operations.executor.ServerStepsReport;
+import io.quorate.operations.executor.StepGuard;
 import io.quorate.operations.plan.Step;
-import io.quorate.operations.run.Fence;
-import io.quorate.operations.run.PlanReport;
-import io.quorate.operations.run.StrandReport;
 import io.quorate.recovery.plan.takeover.TakeoverPlan;
-import io.quorate.recovery.run.Workplace;
+import io.quorate.recovery.run.RecoveryContext;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -39,12 +39,12 @@ final class Window {
     /** For one question; calls of their own may hang as long as a server does. */
     private static final Duration ANSWER = Duration.ofSeconds(2);
 
-    private final Workplace place;
+    private final RecoveryContext place;
     private final TakeoverPlan plan;
     private final Ledger ledger;
     private final Duration limit;
 
-    Window(Workplace place, TakeoverPlan plan, Ledger ledger, Duration limit) {
+    Window(RecoveryContext place, TakeoverPlan plan, Ledger ledger, Duration limit) {
         this.place = place;
         this.plan = plan;
         this.ledger = ledger;
@@ -146,7 +146,7 @@ final class Window {
                         deadline,
                         nothing());
             }
-            Fence inTime = () -> deadline.isOver() ? Optional.of("the window is over") : Optional.empty();
+            StepGuard inTime = () -> deadline.isOver() ? Optional.of("the window is over") : Optional.empty();
             return place.run(plan.opening(), place.tenure().and(inTime)).thenCompose(report -> {
                 ledger.took(report);
                 Opened opened = new Opened(deadline.elapsed(), all, logEnd);
@@ -159,7 +159,7 @@ final class Window {
 
     /** A target that may take writes although it did not say so is asked until it tells. */
     private CompletionStage<Outcome> notOpened(
-            StrandReport aborted, Opened opened, Deadline deadline, PlanReport report) {
+            ServerStepsReport aborted, Opened opened, Deadline deadline, PlanReport report) {
         boolean isUnknown = aborted.failure()
                 .filter(f -> f.step() instanceof Step.SetReadOnly && f.outcome().isEffectUnknown())
                 .isPresent();

@@ -17,7 +17,7 @@ import io.quorate.recovery.plan.RecoveryPolicy;
 import io.quorate.recovery.plan.takeover.TakeoverPolicy;
 import io.quorate.recovery.plan.takeover.TakeoverRequest;
 import io.quorate.recovery.run.FakeLog;
-import io.quorate.recovery.run.Surroundings;
+import io.quorate.recovery.run.RecoveryServices;
 import io.quorate.recovery.run.WorkInProgress;
 import java.time.Duration;
 import java.time.InstantSource;
@@ -104,9 +104,9 @@ final class Handover {
         return probe.receiveMessage(AT_MOST);
     }
 
-    Surroundings surroundings() {
+    RecoveryServices surroundings() {
         HookRunner runner = HookRunner.of(hooks);
-        return new Surroundings(
+        return new RecoveryServices(
                 "n1",
                 log,
                 servers,

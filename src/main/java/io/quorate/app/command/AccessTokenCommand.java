@@ -1,0 +1,105 @@
+package io.quorate.app.command;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.ObjectMapper;
+import io.quorate.app.process.ErrorText;
+import io.quorate.config.Configuration;
+import io.quorate.config.mapping.ToHttp;
+import io.quorate.http.server.Certificates;
+import java.io.IOException;
+import java.net.URI;
+import java.net.URLEncoder;
+import java.net.http.HttpClient;
+import java.net.http.HttpRequest;
+import java.net.http.HttpResponse;
+import java.nio.charset.StandardCharsets;
+import java.time.Duration;
+import java.util.Base64;
+import java.util.Optional;
+import java.util.concurrent.Callable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Spec;
+
+/** {@code quorate access-token}: has the node of a configuration file make a token, and prints its public half. */
+@Command(
+        name = "access-token",
+        mixinStandardHelpOptions = true,
+        description = "Makes an access token (AuthenticationMethod \"token\") on the running node of a configuration"
+                + " file. Its holder opens /web/access-token?publicToken=… in time.")
+public final class AccessTokenCommand implements Callable<Integer> {
+
+    private static final Duration LIMIT = Duration.ofSeconds(20);
+
+    @Spec
+    @SuppressWarnings("NullAway.Init") // picocli sets it before call()
+    private CommandSpec spec;
+
+    @Mixin
+    private ConfigFiles configFiles = new ConfigFiles();
+
+    @Option(
+            names = {"-owner", "--owner"},
+            required = true,
+            paramLabel = "NAME",
+            description = "Whom it is for.")
+    private String owner = "";
+
+    @Option(names = "--reentrant", description = "It can be used any number of times, and does not expire.")
+    private boolean isReentrant;
+
+    @Override
+    public Integer call() throws IOException, InterruptedException {
+        Optional<Configuration> configuration =
+                configFiles.load(spec.commandLine().getErr());
+        if (configuration.isEmpty()) {
+            return 1;
+        }
+        HttpResponse<String> response = ask(configuration.get());
+        JsonNode answer = new ObjectMapper().readTree(response.body());
+        if (response.statusCode() != 200) {
+            spec.commandLine()
+                    .getErr()
+                    .println("quorate: " + answer.path("Message").asText(response.body()));
+            return 1;
+        }
+        spec.commandLine().getOut().println(answer.path("Details").asText());
+        return 0;
+    }
+
+    private HttpResponse<String> ask(Configuration c) throws IOException, InterruptedException {
+        HttpClient.Builder client = HttpClient.newBuilder().connectTimeout(LIMIT);
+        ToHttp.encryption(c).map(Certificates::forOtherNodes).ifPresent(client::sslContext);
+        URI uri = URI.create(base(c) + c.text("URLPrefix") + "/api/generate-access-token/"
+                + URLEncoder.encode(owner, StandardCharsets.UTF_8).replace("+", "%20") + "?reentrant=" + isReentrant);
+        HttpRequest.Builder request =
+                HttpRequest.newBuilder(uri).timeout(LIMIT).POST(HttpRequest.BodyPublishers.noBody());
+        if (!c.text("HTTPAuthUser").isEmpty()) {
+            String pair =
+                    c.text("HTTPAuthUser") + ":" + c.secret("HTTPAuthPassword").reveal();
+            request.header(
+                    "Authorization",
+                    "Basic " + Base64.getEncoder().encodeToString(pair.getBytes(StandardCharsets.UTF_8)));
+        }
+        try {
+            return client.build().send(request.build(), HttpResponse.BodyHandlers.ofString());
+        } catch (IOException e) {
+            throw new IOException("the node at " + base(c) + " does not answer: " + ErrorText.of(e), e);
+        }
+    }
+
+    private static String base(Configuration c) throws IOException {
+        if (!c.text("HTTPAdvertise").isEmpty()) {
+            return c.text("HTTPAdvertise");
+        }
+        if (!c.text("ListenSocket").isEmpty()) {
+            throw new IOException("the node listens at a socket; ask it: curl -X POST --unix-socket "
+                    + c.text("ListenSocket") + " http://localhost/api/generate-access-token/NAME");
+        }
+        String host = ToHttp.settings(c).listenHost();
+        boolean isAnywhere = host.isEmpty() || host.equals("0.0.0.0") || host.equals("[::]");
+        return (c.flag("UseSSL") ? "https://" : "http://") + (isAnywhere ? "127.0.0.1" : host) + ":" + ToHttp.port(c);
+    }
+}

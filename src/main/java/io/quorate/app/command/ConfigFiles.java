@@ -1,0 +1,39 @@
+package io.quorate.app.command;
+
+import io.quorate.config.Configuration;
+import io.quorate.config.ConfigurationLoader;
+import io.quorate.config.Finding;
+import io.quorate.config.LoadResult;
+import io.quorate.config.Surroundings;
+import java.io.PrintWriter;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Optional;
+import picocli.CommandLine.Option;
+
+/** The option by which configuration files are named, shared by the commands that read them. */
+public final class ConfigFiles {
+
+    @Option(
+            names = {"-config", "--config", "-c"},
+            paramLabel = "FILE",
+            description = "Configuration file (JSON); several are laid over each other."
+                    + " Without it: /etc, ./conf and . are looked through.")
+    private List<Path> files = List.of();
+
+    /** The configuration; empty after its errors were printed. Warnings are printed either way. */
+    public Optional<Configuration> load(PrintWriter err) {
+        LoadResult result = read();
+        for (Finding finding : result.findings()) {
+            err.println(finding);
+        }
+        err.flush();
+        return result.configuration();
+    }
+
+    /** What the files say now. */
+    LoadResult read() {
+        ConfigurationLoader loader = new ConfigurationLoader(Surroundings.ofProcess());
+        return files.isEmpty() ? loader.loadUsualFiles() : loader.load(files);
+    }
+}

@@ -1,0 +1,132 @@
+package io.quorate.app.command;
+
+import io.quorate.app.process.NodeIdentity;
+import io.quorate.config.Configuration;
+import io.quorate.config.mapping.ToHooks;
+import io.quorate.hooks.HookPoint;
+import io.quorate.hooks.HookSettings;
+import io.quorate.hooks.SampleEvent;
+import io.quorate.model.InstanceKey;
+import java.io.PrintWriter;
+import java.time.Duration;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.stream.Collectors;
+import picocli.CommandLine;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.ParameterException;
+import picocli.CommandLine.Spec;
+
+/** {@code quorate hooks …}: the operator's own commands, tried before a failure does. */
+@Command(
+        name = "hooks",
+        mixinStandardHelpOptions = true,
+        description = "Tries the hooks of a configuration file (…Processes) with an event that did not happen.")
+public final class HooksCommand implements Runnable {
+
+    private static final int USUAL_PORT = 3306;
+
+    @Spec
+    @SuppressWarnings("NullAway.Init") // picocli sets it before a command runs
+    private CommandSpec spec;
+
+    @Override
+    public void run() {
+        spec.commandLine().usage(spec.commandLine().getOut());
+    }
+
+    @Command(
+            mixinStandardHelpOptions = true,
+            description = {
+                "Without --event: lists the hooks with their texts filled in, and runs nothing. With it: runs them for"
+                        + " real, on this machine, and prints how each ended; exit code 1 when one failed.",
+                "They are told that the command was " + SampleEvent.COMMAND + " and that servers of names nobody has"
+                        + " failed and took over."
+            })
+    int test(
+            @Mixin ConfigFiles files,
+            @Option(
+                            names = "--event",
+                            paramLabel = "KEY",
+                            description =
+                                    "Run the hooks of this list, such as PreFailoverProcesses; all: of every list.")
+                    Optional<String> event,
+            @Option(
+                            names = "--set",
+                            paramLabel = "NAME",
+                            description = "The hooks of clusters whose policy names this one of HookSets.")
+                    Optional<String> set,
+            @Option(names = "--dry-run", description = "Run nothing in spite of --event.") boolean isDry,
+            @Option(names = "--failed", paramLabel = "HOST[:PORT]", description = "The server that failed.")
+                    Optional<String> failed,
+            @Option(names = "--successor", paramLabel = "HOST[:PORT]", description = "The one that took over.")
+                    Optional<String> successor,
+            @Option(names = "--alias", paramLabel = "NAME", description = "Alias of the cluster.")
+                    Optional<String> alias,
+            @Option(
+                            names = "--wait",
+                            paramLabel = "SECONDS",
+                            defaultValue = "60",
+                            description = "Wait so long for hooks that nobody waits for. Default: ${DEFAULT-VALUE}.")
+                    int wait) {
+        CommandLine line = spec.commandLine();
+        List<HookPoint> points = points(event);
+        SampleEvent usual = SampleEvent.OF_NOBODY;
+        SampleEvent sample = new SampleEvent(
+                key(failed, usual.failed()),
+                key(successor, usual.successor()),
+                alias.orElse(usual.alias()),
+                NodeIdentity.hostname());
+        Optional<Configuration> configuration = files.load(line.getErr());
+        if (configuration.isEmpty()) {
+            return 1;
+        }
+        PrintWriter out = line.getOut();
+        HookTrial rehearsal = new HookTrial(hooks(configuration.get(), set), sample, out::println);
+        int exitCode = 0;
+        if (event.isPresent() && !isDry) {
+            exitCode = rehearsal.run(points, Duration.ofSeconds(wait)) ? 0 : 1;
+        } else {
+            rehearsal.list(points);
+        }
+        out.flush();
+        return exitCode;
+    }
+
+    private HookSettings hooks(Configuration configuration, Optional<String> set) {
+        if (set.isEmpty()) {
+            return ToHooks.settings(configuration);
+        }
+        Map<String, HookSettings> sets = ToHooks.sets(configuration);
+        return Optional.ofNullable(sets.get(set.get()))
+                .orElseThrow(() -> new ParameterException(
+                        spec.commandLine(),
+                        "--set " + set.get() + ": HookSets defines "
+                                + (sets.isEmpty() ? "no set" : String.join(", ", sets.keySet()))));
+    }
+
+    private List<HookPoint> points(Optional<String> event) {
+        if (event.isEmpty() || event.get().equalsIgnoreCase("all")) {
+            return List.of(HookPoint.values());
+        }
+        return List.of(HookPoint.ofKey(event.get())
+                .orElseThrow(() -> new ParameterException(
+                        spec.commandLine(),
+                        "--event " + event.get() + " is no list of hooks; expected all or one of "
+                                + Arrays.stream(HookPoint.values())
+                                        .map(HookPoint::key)
+                                        .collect(Collectors.joining(", ")))));
+    }
+
+    private InstanceKey key(Optional<String> given, InstanceKey otherwise) {
+        return given.map(text -> InstanceKey.parse(text, USUAL_PORT)
+                        .orElseThrow(() -> new ParameterException(
+                                spec.commandLine(), "'" + text + "' is no server; expected HOST[:PORT]")))
+                .orElse(otherwise);
+    }
+}

@@ -1,0 +1,112 @@
+package io.quorate.app.command;
+
+import com.fasterxml.jackson.databind.ObjectMapper;
+import io.quorate.app.kv.KvAddresses;
+import io.quorate.app.kv.KvOptions;
+import io.quorate.app.kv.PeerCheck;
+import io.quorate.app.node.Node;
+import io.quorate.app.process.ErrorText;
+import io.quorate.app.process.Folders;
+import io.quorate.app.process.NodeMode;
+import io.quorate.config.Configuration;
+import io.quorate.config.ConfigurationLoader;
+import io.quorate.config.LoadResult;
+import io.quorate.config.SecurityChecks;
+import io.quorate.config.Surroundings;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.Callable;
+import java.util.stream.Stream;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Spec;
+
+/** {@code quorate kv}: a node that keeps keys and watches nothing; takes hraftd's options. */
+@Command(
+        name = "kv",
+        aliases = "hraftd",
+        mixinStandardHelpOptions = true,
+        description = "Runs a node of a key-value store that several nodes agree on; takes hraftd's options.")
+public final class KvCommand implements Callable<Integer> {
+
+    @Spec
+    @SuppressWarnings("NullAway.Init") // picocli sets it before call()
+    private CommandSpec spec;
+
+    @Mixin
+    private KvOptions options = new KvOptions();
+
+    @Override
+    public Integer call() throws IOException {
+        Configuration given = valid(load(options.configFiles()));
+        List<String> join = options.join(new PeerCheck(given)::isInCluster);
+        Path folder = folder();
+        Configuration configuration = configuration(folder, join, given.flag("UseSSL"));
+        SecurityChecks.of(configuration).forEach(spec.commandLine().getErr()::println);
+        Node node = Node.start(configuration, NodeMode.KEYS_ONLY);
+        NodeProcess process = NodeProcess.of(node, () -> leave(folder));
+        PeersFileUpdater.start(node, options.folder());
+        return process.awaitExit(spec.commandLine().getErr());
+    }
+
+    private Path folder() throws IOException {
+        Files.createDirectories(options.folder());
+        if (!options.isInMemory()) {
+            return options.folder();
+        }
+        spec.commandLine()
+                .getErr()
+                .println(
+                        "warning: --rmem=true: the log and the vote are lost when this node ends, and all keys when all"
+                                + " nodes end; --rmem=false keeps them");
+        // Ended nodes that are started anew are new nodes to the others, which admit them again.
+        return Files.createTempDirectory("quorate-kv");
+    }
+
+    /** Once the node has ended: until then it hands over, and writes to its log. */
+    private void leave(Path folder) {
+        if (!options.isInMemory()) {
+            return;
+        }
+        try {
+            Folders.delete(folder);
+        } catch (IOException e) {
+            spec.commandLine().getErr().println("quorate: could not delete " + folder + ": " + ErrorText.of(e));
+        }
+    }
+
+    private Configuration configuration(Path folder, List<String> join, boolean usesTls) throws IOException {
+        KvAddresses addresses = options.addresses();
+        Map<String, Object> values = new LinkedHashMap<>();
+        values.put("BackendDB", "sqlite");
+        values.put("SQLite3DataFile", folder.resolve("quorate.db").toString());
+        values.put("RaftEnabled", true);
+        values.put("RaftDataDir", folder.toString());
+        values.put("NodeId", addresses.nodeId());
+        values.put("RaftBind", addresses.raft());
+        values.put("HTTPAdvertise", (usesTls ? "https://" : "http://") + addresses.reachableHttp());
+        values.put("ListenAddress", addresses.listen());
+        values.put("RaftJoin", join);
+        Path file = folder.resolve(KvOptions.GENERATED_CONFIG);
+        Files.writeString(
+                file, new ObjectMapper().writerWithDefaultPrettyPrinter().writeValueAsString(values));
+        LoadResult result = load(
+                Stream.concat(options.configFiles().stream(), Stream.of(file)).toList());
+        result.warnings().forEach(spec.commandLine().getErr()::println);
+        return valid(result);
+    }
+
+    private static LoadResult load(List<Path> files) {
+        return new ConfigurationLoader(Surroundings.ofProcess()).load(files);
+    }
+
+    private static Configuration valid(LoadResult result) {
+        return result.configuration()
+                .orElseThrow(() -> new IllegalArgumentException(result.errors().toString()));
+    }
+}

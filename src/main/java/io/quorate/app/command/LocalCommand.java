@@ -1,0 +1,91 @@
+package io.quorate.app.command;
+
+import io.quorate.app.process.NodeIdentity;
+import io.quorate.cli.ServerProgram;
+import io.quorate.client.ServerKey;
+import io.quorate.config.Configuration;
+import io.quorate.config.ConfigurationLoader;
+import io.quorate.config.LoadResult;
+import io.quorate.config.Surroundings;
+import io.quorate.config.mapping.ToHttp;
+import io.quorate.http.Settings;
+import java.io.PrintStream;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+
+/**
+ * {@code quorate -c command}: as the old program's own commands, against the node of this machine that the configuration
+ * describes. In a group it is refused, as it ever was: there, the client finds the leader.
+ */
+public final class LocalCommand {
+
+    private LocalCommand() {}
+
+    /**
+     * Runs it.
+     *
+     * @param err for why it is refused
+     * @return the exit code
+     */
+    public static int run(List<String> arguments, PrintStream err) {
+        ServerProgram program;
+        try {
+            program = ServerProgram.parse(arguments);
+        } catch (IllegalArgumentException e) {
+            return refuse(String.valueOf(e.getMessage()), err);
+        }
+        ConfigurationLoader loader = new ConfigurationLoader(Surroundings.ofProcess());
+        LoadResult result = program.configurations().isEmpty()
+                ? loader.loadUsualFiles()
+                : loader.load(program.configurations().stream().map(Path::of).toList());
+        Optional<Configuration> configuration = result.configuration();
+        if (configuration.isEmpty()) {
+            result.findings().forEach(err::println);
+            return 1;
+        }
+        if (configuration.get().flag("RaftEnabled") && !program.ignoresRaft()) {
+            return refuse(
+                    "RaftEnabled: the configuration describes a node of a group, and this command would ask that"
+                            + " node alone. Use quorate-client, which finds the leader, or give -ignore-raft-setup",
+                    err);
+        }
+        Settings http = ToHttp.settings(configuration.get());
+        ServerKey here =
+                new ServerKey(NodeIdentity.hostname(), configuration.get().integer("DefaultInstancePort"));
+        return program.run(address(configuration.get(), http), here, variables(configuration.get(), http));
+    }
+
+    private static int refuse(String why, PrintStream err) {
+        err.println("quorate: " + why);
+        return 1;
+    }
+
+    /** Where a node with this configuration is reached from its own machine. */
+    private static String address(Configuration c, Settings http) {
+        Optional<String> socket = c.optionalText("ListenSocket");
+        if (socket.isPresent()) {
+            return "unix:" + Path.of(socket.get()).toAbsolutePath()
+                    + (http.urlPrefix().isEmpty() ? "" : ":" + http.urlPrefix());
+        }
+        String host = http.listenHost();
+        boolean isEverywhere = host.isEmpty() || host.equals("0.0.0.0") || host.equals("::") || host.equals("[::]");
+        String scheme = c.flag("UseSSL") ? "https://" : "http://";
+        return scheme + (isEverywhere ? "127.0.0.1" : host) + ":" + http.listenPort() + http.urlPrefix();
+    }
+
+    /** The node's own credentials and authorities; whatever the client's variables say comes with them. */
+    private static Map<String, String> variables(Configuration c, Settings http) {
+        Map<String, String> variables = new TreeMap<>(System.getenv());
+        if (!http.authentication().user().isEmpty()) {
+            variables.put("QUORATE_AUTH_USER", http.authentication().user());
+            variables.put("QUORATE_AUTH_PASSWORD", http.authentication().password());
+        }
+        c.optionalText("SSLCAFile")
+                .filter(file -> c.flag("UseSSL"))
+                .ifPresent(file -> variables.put("QUORATE_CA", file));
+        return variables;
+    }
+}

@@ -1,0 +1,176 @@
+package io.quorate.app.command;
+
+import com.fasterxml.jackson.core.JsonProcessingException;
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.ObjectMapper;
+import io.quorate.client.ClientTls;
+import io.quorate.client.Credentials;
+import io.quorate.client.Endpoints;
+import io.quorate.client.TransportFailure;
+import java.io.IOException;
+import java.net.URI;
+import java.net.URLEncoder;
+import java.net.http.HttpClient;
+import java.net.http.HttpRequest;
+import java.net.http.HttpResponse;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.Optional;
+import javax.net.ssl.SSLException;
+import picocli.CommandLine.Option;
+
+/** The HTTP interface of one node; the options that say which. */
+final class NodeClient {
+
+    private static final ObjectMapper JSON = new ObjectMapper();
+    private static final Duration CONNECT = Duration.ofSeconds(3);
+    private static final Duration ANSWER = Duration.ofSeconds(20);
+
+    @Option(
+            names = {"-u", "--url"},
+            paramLabel = "URL",
+            description = "Any node of the group, such as http://node1:3000. Default: the first of QUORATE_API or"
+                    + " ORCHESTRATOR_API, else http://127.0.0.1:3000.")
+    private Optional<String> url = Optional.empty();
+
+    @Option(
+            names = "--user",
+            paramLabel = "NAME:PASSWORD",
+            description = "Who asks. Default: QUORATE_AUTH_USER and QUORATE_AUTH_PASSWORD, or ORCHESTRATOR_….")
+    private Optional<String> user = Optional.empty();
+
+    @Option(
+            names = "--ca",
+            paramLabel = "FILE",
+            description =
+                    "Certificates to trust with https, PEM or a store. Default: QUORATE_CA, else those of the JDK.")
+    private Optional<String> authorities = Optional.empty();
+
+    @Option(
+            names = "--cert",
+            paramLabel = "FILE",
+            description = "Certificate to show to nodes that ask for one, PEM or a store. Default: QUORATE_CERT.")
+    private Optional<String> certificate = Optional.empty();
+
+    @Option(names = "--key", paramLabel = "FILE", description = "Its key, PEM. Default: QUORATE_KEY.")
+    private Optional<String> key = Optional.empty();
+
+    /** What the node answers to a question. */
+    JsonNode get(String path) throws IOException, InterruptedException {
+        return send(HttpRequest.newBuilder(uri(path)).GET());
+    }
+
+    /** What the node answers to a change: its sentence. */
+    String change(String method, String path, Optional<Object> body) throws IOException, InterruptedException {
+        HttpRequest.BodyPublisher content = body.isEmpty()
+                ? HttpRequest.BodyPublishers.noBody()
+                : HttpRequest.BodyPublishers.ofString(JSON.writeValueAsString(body.get()));
+        JsonNode answer = send(HttpRequest.newBuilder(uri(path))
+                .header("Content-Type", "application/json")
+                .method(method, content));
+        return answer.path("message").asText(answer.toString());
+    }
+
+    static String path(String segment) {
+        return URLEncoder.encode(segment, StandardCharsets.UTF_8).replace("+", "%20");
+    }
+
+    private JsonNode send(HttpRequest.Builder request) throws IOException, InterruptedException {
+        credentials().ifPresent(known -> request.header(known.header(), known.value()));
+        HttpResponse<String> response;
+        try {
+            response = client().send(request.timeout(ANSWER).build(), HttpResponse.BodyHandlers.ofString());
+        } catch (IOException e) {
+            throw new IOException(
+                    base() + " does not answer: " + TransportFailure.sentence(e)
+                            + (e instanceof SSLException
+                                    ? "; name the authority of its certificate with --ca"
+                                    : "; name another node with --url"),
+                    e);
+        }
+        JsonNode answer = read(response);
+        if (response.statusCode() != 200) {
+            throw new IOException(base() + " answers " + response.statusCode() + ": "
+                    + answer.path("detail").asText(response.body()));
+        }
+        return answer;
+    }
+
+    private HttpClient client() {
+        HttpClient.Builder builder = HttpClient.newBuilder().connectTimeout(CONNECT);
+        Optional<Path> trusted = file(authorities, "QUORATE_CA");
+        Optional<Path> shown = file(certificate, "QUORATE_CERT");
+        if (trusted.isPresent() || shown.isPresent()) {
+            String password =
+                    Optional.ofNullable(System.getenv("QUORATE_STORE_PASSWORD")).orElse("");
+            builder.sslContext(ClientTls.context(trusted, password, shown, file(key, "QUORATE_KEY")));
+        }
+        return builder.build();
+    }
+
+    private static Optional<Path> file(Optional<String> given, String variable) {
+        return given.or(() -> Optional.ofNullable(System.getenv(variable)).filter(text -> !text.isEmpty()))
+                .map(Path::of);
+    }
+
+    private JsonNode read(HttpResponse<String> response) throws IOException {
+        try {
+            return JSON.readTree(response.body());
+        } catch (JsonProcessingException e) {
+            throw new IOException(
+                    base() + " answers " + response.statusCode() + " and no JSON; is it a node of a group?", e);
+        }
+    }
+
+    /** The option, else what stands in the address before an {@code @}, else the environment. */
+    Optional<Credentials> credentials() {
+        return user.map(NodeClient::basic)
+                .or(() -> Endpoints.credentials(given()))
+                .or(() -> ofEnvironment("QUORATE"))
+                .or(() -> ofEnvironment("ORCHESTRATOR"));
+    }
+
+    private static Credentials basic(String pair) {
+        int colon = pair.indexOf(':');
+        return colon < 0
+                ? Credentials.basic(pair, "")
+                : Credentials.basic(pair.substring(0, colon), pair.substring(colon + 1));
+    }
+
+    private static Optional<Credentials> ofEnvironment(String prefix) {
+        return Optional.ofNullable(System.getenv(prefix + "_AUTH_USER"))
+                .filter(name -> !name.isEmpty())
+                .map(name -> Credentials.basic(
+                        name,
+                        Optional.ofNullable(System.getenv(prefix + "_AUTH_PASSWORD"))
+                                .orElse("")));
+    }
+
+    private URI uri(String path) {
+        return URI.create(base() + "/api/v2/raft" + path);
+    }
+
+    private String given() {
+        return url.or(() -> environment("QUORATE_API"))
+                .or(() -> environment("ORCHESTRATOR_API"))
+                .orElse("http://127.0.0.1:3000");
+    }
+
+    /** Without a password, and without a slash or {@code /api} at its end. */
+    String base() {
+        String address = Endpoints.withoutPassword(given());
+        if (address.startsWith("unix:")) {
+            throw new IllegalArgumentException(
+                    address + " is a socket, and nodes are asked over the network here: --url http://HOST:PORT");
+        }
+        String withScheme = address.contains("://") ? address : "http://" + address;
+        return withScheme.replaceAll("/+$", "").replaceAll("/api$", "");
+    }
+
+    private static Optional<String> environment(String name) {
+        return Optional.ofNullable(System.getenv(name))
+                .map(list -> list.strip().split("[\\s,]+", -1)[0])
+                .filter(first -> !first.isEmpty());
+    }
+}

@@ -1,0 +1,73 @@
+package io.quorate.app.command;
+
+import io.quorate.app.node.Node;
+import io.quorate.app.process.Signals;
+import java.io.PrintWriter;
+import java.util.Optional;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Ties the life of the process to a node. The exit status is 0 only if SIGTERM or SIGINT stopped a working node. */
+final class NodeProcess {
+
+    private static final Logger LOG = LoggerFactory.getLogger(NodeProcess.class);
+
+    /** The status that the JVM uses for {@code -XX:+ExitOnOutOfMemoryError}. */
+    private static final int FATAL = 3;
+
+    private final Node node;
+    private volatile boolean isStopRequested;
+
+    private NodeProcess(Node node) {
+        this.node = node;
+    }
+
+    /** @param cleanUp runs once the node has stopped */
+    static NodeProcess of(Node node, Runnable cleanUp) {
+        NodeProcess process = new NodeProcess(node);
+        Thread.setDefaultUncaughtExceptionHandler(NodeProcess::onUncaught);
+        Runtime.getRuntime().addShutdownHook(new Thread(() -> process.shutDown(cleanUp), "shutdown"));
+        Signals.on("TERM", process::requestStop);
+        Signals.on("INT", process::requestStop);
+        return process;
+    }
+
+    /** Waits until the node has stopped, and returns the exit status. */
+    int awaitExit(PrintWriter err) {
+        Optional<String> failure = node.awaitEnd();
+        if (isStopRequested) {
+            return 0;
+        }
+        err.println("quorate: " + failure.orElse("the node stopped after a fatal error; see its log"));
+        return 1;
+    }
+
+    private void requestStop() {
+        if (!node.hasFailed()) {
+            isStopRequested = true;
+        }
+        Runtime.getRuntime().exit(isStopRequested ? 0 : 1);
+    }
+
+    /** Also runs when Akka exits the JVM after a fatal error, whose status must stand. */
+    private void shutDown(Runnable cleanUp) {
+        boolean isOrderly = isStopRequested;
+        node.close();
+        cleanUp.run();
+        if (isOrderly) {
+            Runtime.getRuntime().halt(0);
+        }
+    }
+
+    private static void onUncaught(Thread thread, Throwable failure) {
+        try {
+            LOG.error("Uncaught error in thread {}", thread.getName(), failure);
+        } finally {
+            if (failure instanceof OutOfMemoryError
+                    || failure instanceof InternalError
+                    || failure instanceof LinkageError) {
+                Runtime.getRuntime().halt(FATAL);
+            }
+        }
+    }
+}

@@ -1,0 +1,74 @@
+package io.quorate.app.command;
+
+import io.quorate.config.Configuration;
+import io.quorate.config.mapping.ToRaft;
+import java.io.PrintWriter;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.Callable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Spec;
+
+/** {@code quorate raft skip-entry}: gets a Raft cluster past an entry at which every node stops. */
+@Command(
+        name = "skip-entry",
+        mixinStandardHelpOptions = true,
+        description =
+                "Finds the first entry in a stopped node's Raft log that cannot be applied, and replaces it with a no-op."
+                        + " Use it only if every node stops at that entry, and run it on every node.")
+final class SkipEntryCommand implements Callable<Integer> {
+
+    @Spec
+    @SuppressWarnings("NullAway.Init") // picocli sets it before call()
+    private CommandSpec spec;
+
+    @Mixin
+    private ConfigFiles configFiles = new ConfigFiles();
+
+    @Option(names = "--index", description = "The entry to replace. Without this option the log is only checked.")
+    private long index;
+
+    @Override
+    public Integer call() {
+        Optional<Configuration> configuration =
+                configFiles.load(spec.commandLine().getErr());
+        if (configuration.isEmpty()) {
+            return 1;
+        }
+        if (!ToRaft.isGroup(configuration.get())) {
+            throw new IllegalArgumentException(
+                    "RaftEnabled is false, so there is no Raft log. Name the node's own file with --config");
+        }
+        PrintWriter out = spec.commandLine().getOut();
+        try (StoppedNode node = StoppedNode.open(configuration.get())) {
+            Optional<UnreadableEntry> found = UnreadableEntry.find(node.durable(), node.snapshot());
+            if (found.isEmpty()) {
+                out.println("All entries up to " + node.durable().log().lastIndex()
+                        + " can be applied. Nothing was changed.");
+                return 0;
+            }
+            return skip(node, found.get(), out);
+        }
+    }
+
+    private int skip(StoppedNode node, UnreadableEntry unreadable, PrintWriter out) {
+        long found = unreadable.entry().index();
+        out.println("Entry " + found + " of term " + unreadable.entry().term() + " cannot be applied: "
+                + unreadable.cause().getMessage());
+        if (unreadable.needsUpgrade()) {
+            out.println("Nothing was changed: the entry is valid and must not be skipped.");
+            return 1;
+        }
+        if (index != found) {
+            out.println("Nothing was changed. If every node stops at this entry, repeat the command with --index "
+                    + found + " on each. If another node got past it, rebuild this node from the others instead.");
+            return 2;
+        }
+        node.write(List.of(unreadable.replacementIn(node.durable())));
+        out.println("Replaced entry " + found + " with a no-op. Do the same on the other nodes, then start them all.");
+        return 0;
+    }
+}

@@ -1,0 +1,119 @@
+package io.quorate.app.command;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import io.quorate.model.Printable;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Set;
+
+/** What a node says of its group, as text for people. */
+final class StatusTable {
+
+    private static final List<String> HEAD =
+            List.of("NODE", "ADDRESS", "HTTP", "ROLE", "STATE", "HEARD", "BEHIND", "PRIORITY", "VERSION", "LABELS");
+
+    /** Columns of their own show these, or the address says as much. */
+    private static final Set<String> SHOWN_ELSEWHERE = Set.of("address", "httpUri", "version", "hostname");
+
+    private StatusTable() {}
+
+    static String of(JsonNode status) {
+        StringBuilder text = new StringBuilder();
+        JsonNode log = status.path("log");
+        text.append(String.format(
+                Locale.ROOT,
+                "group %s, term %d, leader %s%nasked %s: %s, applied %d of %d, snapshot at %d%n%n",
+                known(status.path("group")),
+                status.path("term").asLong(),
+                known(status.path("leader")),
+                status.path("self").asText(),
+                status.path("role").asText().toLowerCase(Locale.ROOT)
+                        + (status.path("healthy").asBoolean() ? "" : ", not healthy"),
+                log.path("appliedIndex").asLong(),
+                log.path("lastIndex").asLong(),
+                log.path("snapshotIndex").asLong()));
+        JsonNode slowest = status.path("disk").path("slowestMillis");
+        if (slowest.isNumber()) {
+            text.append(String.format(Locale.ROOT, "slow disk: an append to the log took %d ms%n%n", slowest.asLong()));
+        }
+        if (status.path("removed").isTextual()) {
+            text.append(status.path("removed").asText()).append(String.format("%n%n"));
+        } else if (!status.path("leader").isTextual() && !status.path("members").isEmpty()) {
+            text.append(withoutLeader(status.path("members"))).append(String.format("%n%n"));
+        }
+        List<List<String>> rows = new ArrayList<>(List.of(HEAD));
+        status.path("members").forEach(member -> rows.add(row(member)));
+        append(text, rows);
+        return text.toString();
+    }
+
+    private static String withoutLeader(JsonNode members) {
+        int voters = 0;
+        for (JsonNode member : members) {
+            voters += member.path("voter").asBoolean() ? 1 : 0;
+        }
+        return "no leader: " + (voters / 2 + 1) + " of " + voters
+                + " voters have to reach each other; start those that are down (if they are lost for good: raft recover)";
+    }
+
+    private static List<String> row(JsonNode member) {
+        return List.of(
+                Printable.line(member.path("id").asText()),
+                Printable.line(member.path("address").asText()),
+                known(member.path("httpUri")),
+                member.path("leads").asBoolean()
+                        ? "leader"
+                        : member.path("voter").asBoolean() ? "voter" : "learner",
+                state(member),
+                heard(member.path("lastContactMillis")),
+                member.path("behind").isNumber() ? member.path("behind").asText() : "-",
+                member.path("priority").asText(),
+                known(member.path("version")),
+                labels(member.path("labels")));
+    }
+
+    private static String state(JsonNode member) {
+        if (!member.path("admitted").asBoolean()) {
+            return "not heard of";
+        }
+        return member.path("active").asBoolean() ? "active" : "silent";
+    }
+
+    /** How long ago the leader heard it; to a tenth of a second. */
+    private static String heard(JsonNode millis) {
+        return millis.isNumber() ? String.format(Locale.ROOT, "%.1f s", millis.asLong() / 1000.0) : "-";
+    }
+
+    private static String labels(JsonNode labels) {
+        List<String> shown = new ArrayList<>();
+        for (Map.Entry<String, JsonNode> label : labels.properties()) {
+            if (!SHOWN_ELSEWHERE.contains(label.getKey())) {
+                shown.add(Printable.line(label.getKey() + "=" + label.getValue().asText()));
+            }
+        }
+        return orDash(String.join(" ", shown));
+    }
+
+    private static void append(StringBuilder text, List<List<String>> rows) {
+        for (List<String> row : rows) {
+            for (int column = 0; column < row.size(); column++) {
+                int at = column;
+                int width =
+                        rows.stream().mapToInt(r -> r.get(at).length()).max().orElse(0);
+                boolean isLast = column == row.size() - 1;
+                text.append(isLast ? row.get(column) : String.format("%-" + (width + 2) + "s", row.get(column)));
+            }
+            text.append(System.lineSeparator());
+        }
+    }
+
+    private static String known(JsonNode text) {
+        return text.isTextual() ? orDash(Printable.line(text.asText())) : "-";
+    }
+
+    private static String orDash(String text) {
+        return text.isEmpty() ? "-" : text;
+    }
+}

@@ -1,0 +1,47 @@
+package io.quorate.app.command;
+
+import io.quorate.log.ClusterMachine;
+import io.quorate.raft.actor.AppliedState;
+import io.quorate.raft.actor.storage.StoredSnapshot;
+import io.quorate.raft.core.log.DurableState;
+import io.quorate.raft.core.log.Entry;
+import io.quorate.raft.core.log.Write;
+import io.quorate.statemachine.ClusterState;
+import io.quorate.statemachine.Formats;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+
+/** The first entry of a Raft log that cannot be decoded or applied. */
+record UnreadableEntry(Entry entry, RuntimeException cause) {
+
+    /** Replays the log in memory, exactly as a running node applies it. */
+    static Optional<UnreadableEntry> find(DurableState durable, Optional<StoredSnapshot> snapshot) {
+        AppliedState<ClusterState> state = new AppliedState<>(new ClusterMachine());
+        snapshot.ifPresent(state::restore);
+        for (long index = durable.snapshotIndex() + 1; index <= durable.log().lastIndex(); index++) {
+            Entry entry = durable.log().entry(index);
+            try {
+                if (entry.content() instanceof Entry.Command command) {
+                    state.apply(command, index, entry.stampMillis());
+                }
+            } catch (RuntimeException e) {
+                return Optional.of(new UnreadableEntry(entry, e));
+            }
+        }
+        return Optional.empty();
+    }
+
+    /** Newer nodes apply such an entry, so skipping it would make this node diverge. */
+    boolean needsUpgrade() {
+        return cause instanceof Formats.Unsupported;
+    }
+
+    /** Replaces the entry with a no-op of the same index and term, and keeps all later entries. */
+    Write replacementIn(DurableState durable) {
+        List<Entry> entries =
+                new ArrayList<>(durable.log().slice(entry.index(), durable.log().lastIndex()));
+        entries.set(0, new Entry(entry.index(), entry.term(), entry.stampMillis(), new Entry.NoOp()));
+        return new Write.Splice(entry.index(), entries);
+    }
+}

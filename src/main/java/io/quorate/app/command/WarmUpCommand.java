@@ -1,0 +1,80 @@
+package io.quorate.app.command;
+
+import io.quorate.app.node.Node;
+import io.quorate.app.process.TemporaryFolder;
+import io.quorate.config.Configuration;
+import io.quorate.config.ConfigurationLoader;
+import io.quorate.config.LoadResult;
+import io.quorate.config.Surroundings;
+import java.io.IOException;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.net.ServerSocket;
+import java.net.URI;
+import java.net.http.HttpClient;
+import java.net.http.HttpRequest;
+import java.net.http.HttpResponse;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.concurrent.Callable;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.locks.LockSupport;
+import picocli.CommandLine.Command;
+
+/**
+ * Starts a node on an empty database and free ports, the only one of its group, asks it what a first user would, and ends.
+ * {@code bin/quorate} runs it once after a build, to have the JVM note which classes a start needs.
+ */
+@Command(name = "warm-up", hidden = true, description = "Starts a throw-away node once; used by bin/quorate.")
+public final class WarmUpCommand implements Callable<Integer> {
+
+    private static final Duration LEADS_WITHIN = Duration.ofSeconds(20);
+    private static final Duration POLL = Duration.ofMillis(50);
+
+    @Override
+    public Integer call() throws IOException, InterruptedException {
+        List<Node> running = new CopyOnWriteArrayList<>();
+        TemporaryFolder folder = TemporaryFolder.create("quorate-warm-up", () -> running.forEach(Node::close));
+        try (Node node = Node.start(configuration(folder.path()))) {
+            running.add(node);
+            InetSocketAddress address = node.awaitAddress();
+            HttpClient client = HttpClient.newHttpClient();
+            long deadline = System.nanoTime() + LEADS_WITHIN.toNanos();
+            while (get(client, address, "/api/leader-check") != 200 && System.nanoTime() < deadline) {
+                LockSupport.parkNanos(POLL.toNanos());
+            }
+            for (String path : List.of("/api/health", "/api/clusters-info", "/")) {
+                get(client, address, path);
+            }
+        }
+        return 0;
+    }
+
+    private static int get(HttpClient client, InetSocketAddress address, String path)
+            throws IOException, InterruptedException {
+        URI uri = URI.create("http://127.0.0.1:" + address.getPort() + path);
+        return client.send(HttpRequest.newBuilder(uri).build(), HttpResponse.BodyHandlers.discarding())
+                .statusCode();
+    }
+
+    private static Configuration configuration(Path folder) throws IOException {
+        Path file = folder.resolve("quorate.conf.json");
+        String raft = "127.0.0.1:" + freePort();
+        Files.writeString(file, """
+                {"BackendDB": "sqlite", "SQLite3DataFile": "%s", "ListenAddress": "127.0.0.1:0",
+                 "MySQLTopologyUser": "nobody",
+                 "RaftEnabled": true, "RaftDataDir": "%s", "RaftBind": "%s", "RaftNodes": ["%s"]}
+                """.formatted(folder.resolve("quorate.db"), folder.resolve("raft"), raft, raft));
+        LoadResult result = new ConfigurationLoader(Surroundings.ofProcess()).load(file);
+        return result.configuration()
+                .orElseThrow(() -> new IllegalStateException(result.errors().toString()));
+    }
+
+    private static int freePort() throws IOException {
+        try (ServerSocket socket = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
+            return socket.getLocalPort();
+        }
+    }
+}

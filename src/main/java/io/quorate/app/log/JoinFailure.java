@@ -1,0 +1,41 @@
+package io.quorate.app.log;
+
+import io.quorate.config.Configuration;
+import io.quorate.config.mapping.ToRaft;
+import io.quorate.raft.actor.Peer;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.Collectors;
+
+/** Why a node ends that has found no group: whom it tried to reach, and what to do. */
+public final class JoinFailure {
+
+    private JoinFailure() {}
+
+    /**
+     * @param self this node's name
+     * @param joiner who asked for admission, if that was to be asked for
+     */
+    public static String sentence(Configuration configuration, String self, Duration limit, Optional<Joiner> joiner) {
+        String begin = "found no leader within " + limit.toSeconds() + " s (RaftJoinTimeoutSeconds); this node is "
+                + self + ". ";
+        List<String> others = ToRaft.settings(configuration).nodes().stream()
+                .filter(peer -> !peer.id().text().equals(self))
+                .map(Peer::toString)
+                .toList();
+        String listed = others.isEmpty() ? "" : "It looked for " + String.join(", ", others) + " (RaftNodes). ";
+        String asked = joiner.map(one -> one.answers().stream()
+                        .collect(Collectors.joining(", ", "It asked to be let in (RaftJoin): ", ". ")))
+                .orElse("");
+        return begin + listed + asked + "Do they run, and do they reach this node at "
+                + ToRaft.advertised(configuration) + "?" + remedy(joiner);
+    }
+
+    private static String remedy(Optional<Joiner> joiner) {
+        return joiner.isPresent()
+                ? " Name members of the group in RaftJoin, by the addresses of their HTTP, or let this node in from one of"
+                        + " them: quorate raft add"
+                : "";
+    }
+}

@@ -1,0 +1,38 @@
+package io.quorate.app.log;
+
+import akka.actor.typed.javadsl.ActorContext;
+import io.quorate.log.ReplicatedLog;
+import io.quorate.service.port.LocalMember;
+import java.util.Optional;
+import java.util.concurrent.CompletionStage;
+
+/** The log of a node, kept in the way its configuration wants: alone or in a group. */
+public interface LogProvider {
+
+    /** Starts its actors; to be called once, by the guardian. */
+    void open(ActorContext<?> guardian);
+
+    /** Completes when the log was read; fails with a sentence when it cannot be. */
+    CompletionStage<?> ready();
+
+    /** Completes, with the reason, when the log stopped without being asked to. */
+    CompletionStage<String> failed();
+
+    /** What keeps it from working now, one sentence, while it may yet recover; empty when nothing does. */
+    Optional<String> trouble();
+
+    /** What the rest of the node works with. */
+    ReplicatedLog log();
+
+    /** The node's name in what is written down. */
+    String node();
+
+    /** Its place in its group; empty for a node that is alone. */
+    Optional<LocalMember> seat();
+
+    /** Completes when this node knows all that was agreed on before it began to lead. */
+    CompletionStage<Void> caughtUp();
+
+    /** Lets another node lead, if there is one; never fails, and ends soon. */
+    CompletionStage<Void> handOver();
+}

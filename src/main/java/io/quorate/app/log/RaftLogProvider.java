@@ -1,0 +1,139 @@
+package io.quorate.app.log;
+
+import akka.actor.ActorSystem;
+import akka.actor.typed.javadsl.ActorContext;
+import akka.actor.typed.javadsl.Adapter;
+import io.quorate.app.process.NodeIdentity;
+import io.quorate.app.process.Version;
+import io.quorate.config.Configuration;
+import io.quorate.config.mapping.ToHttp;
+import io.quorate.config.mapping.ToRaft;
+import io.quorate.http.server.Certificates;
+import io.quorate.journal.JournalCheck;
+import io.quorate.log.GroupStatus;
+import io.quorate.log.LeasedLog;
+import io.quorate.log.RaftLog;
+import io.quorate.log.ReplicatedLog;
+import io.quorate.log.StoreQuota;
+import io.quorate.raft.actor.RaftNode;
+import io.quorate.raft.actor.RaftNodeSettings;
+import io.quorate.service.port.LocalMember;
+import java.time.Duration;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.TimeUnit;
+
+/** The log of a node that belongs to a group. */
+public final class RaftLogProvider implements LogProvider {
+
+    /** A node that ends waits no longer for another one to lead. */
+    private static final Duration HAND_OVER = Duration.ofSeconds(3);
+
+    private final RaftLog log;
+    private final LeasedLog leased;
+    private final LocalMember seat;
+    private final RaftNodeSettings settings;
+    private final Duration longestOutage;
+    private final CompletableFuture<String> failed = new CompletableFuture<>();
+    private volatile Optional<String> trouble = Optional.empty();
+
+    public RaftLogProvider(Configuration configuration) {
+        settings = ToRaft.settings(configuration).withVersion(Version.text()).withHostname(NodeIdentity.hostname());
+        longestOutage = configuration.duration("RaftBackendGoneSeconds");
+        log = new RaftLog(
+                settings.withRaft(settings.raft().fittedTo(Runtime.getRuntime().maxMemory())),
+                StoreQuota.configured(configuration.integer(StoreQuota.KEY)));
+        leased = new LeasedLog(log, log);
+        seat = new LocalMember(
+                log,
+                configuration.text("RaftBind"),
+                ToRaft.advertised(configuration).toString(),
+                configuration.integer("DefaultRaftPort"),
+                ToHttp.encryption(configuration).map(Certificates::forOtherNodes));
+    }
+
+    @Override
+    public void open(ActorContext<?> guardian) {
+        guardian.spawn(log.behavior(), RaftNode.NAME);
+        var unused = log.failed().thenAccept(failed::complete);
+        if (!longestOutage.isZero()) {
+            ActorSystem system = Adapter.toClassic(guardian.getSystem());
+            guardian.spawn(
+                    JournalMonitor.after(
+                            log.ready(),
+                            JournalMonitor.create(
+                                    () -> JournalCheck.run(system, settings.journalPlugin()),
+                                    longestOutage,
+                                    new Watched())),
+                    "journal-watch");
+        }
+    }
+
+    /** What the watch of the journal brings about. */
+    private final class Watched implements JournalMonitor.Node {
+        @Override
+        public void tell(Optional<String> found) {
+            trouble = found;
+        }
+
+        @Override
+        public void handOver() {
+            var unused = RaftLogProvider.this.handOver();
+        }
+
+        @Override
+        public void end(String reason) {
+            failed.complete(reason);
+        }
+    }
+
+    @Override
+    public CompletionStage<?> ready() {
+        return log.ready();
+    }
+
+    @Override
+    public CompletionStage<String> failed() {
+        return failed;
+    }
+
+    @Override
+    public Optional<String> trouble() {
+        return trouble.or(() -> log.status().removed());
+    }
+
+    @Override
+    public ReplicatedLog log() {
+        return leased;
+    }
+
+    @Override
+    public String node() {
+        return settings.node().text();
+    }
+
+    @Override
+    public Optional<LocalMember> seat() {
+        return Optional.of(seat);
+    }
+
+    @Override
+    public CompletionStage<Void> caughtUp() {
+        return log.readBarrier();
+    }
+
+    @Override
+    public CompletionStage<Void> handOver() {
+        GroupStatus status = log.status();
+        boolean othersVote = status.members().stream()
+                .anyMatch(member -> member.voter() && !member.id().equals(status.self()));
+        if (!log.leadership().isLeader() || !othersVote) {
+            return CompletableFuture.completedFuture(null);
+        }
+        return log.transfer(Optional.empty())
+                .toCompletableFuture()
+                .orTimeout(HAND_OVER.toMillis(), TimeUnit.MILLISECONDS)
+                .handle((leader, failure) -> null);
+    }
+}

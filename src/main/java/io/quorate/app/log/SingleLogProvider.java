@@ -1,0 +1,69 @@
+package io.quorate.app.log;
+
+import akka.actor.typed.javadsl.ActorContext;
+import io.quorate.app.process.NodeIdentity;
+import io.quorate.config.Configuration;
+import io.quorate.log.ReplicatedLog;
+import io.quorate.log.SingleNodeLog;
+import io.quorate.log.StoreQuota;
+import io.quorate.service.port.LocalMember;
+import java.time.InstantSource;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+
+/** The log of a node that is alone. */
+public final class SingleLogProvider implements LogProvider {
+
+    private final SingleNodeLog log;
+
+    public SingleLogProvider(Configuration configuration, InstantSource clock) {
+        log = new SingleNodeLog(
+                NodeIdentity.hostname(), clock, StoreQuota.configured(configuration.integer(StoreQuota.KEY)));
+    }
+
+    @Override
+    public void open(ActorContext<?> guardian) {
+        log.attach(guardian.spawn(log.behavior(), "log"));
+    }
+
+    @Override
+    public CompletionStage<?> ready() {
+        return log.ready();
+    }
+
+    @Override
+    public CompletionStage<String> failed() {
+        return log.failed();
+    }
+
+    @Override
+    public Optional<String> trouble() {
+        return Optional.empty();
+    }
+
+    @Override
+    public ReplicatedLog log() {
+        return log;
+    }
+
+    @Override
+    public String node() {
+        return NodeIdentity.hostname();
+    }
+
+    @Override
+    public Optional<LocalMember> seat() {
+        return Optional.empty();
+    }
+
+    @Override
+    public CompletionStage<Void> caughtUp() {
+        return CompletableFuture.completedFuture(null);
+    }
+
+    @Override
+    public CompletionStage<Void> handOver() {
+        return CompletableFuture.completedFuture(null);
+    }
+}

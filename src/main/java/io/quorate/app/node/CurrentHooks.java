@@ -1,0 +1,23 @@
+package io.quorate.app.node;
+
+import io.quorate.hooks.HookEvent;
+import io.quorate.hooks.HookPoint;
+import io.quorate.hooks.HookResult;
+import io.quorate.hooks.HookValues;
+import io.quorate.recovery.run.RecoveryServices;
+import java.util.function.Consumer;
+import java.util.function.Supplier;
+
+/** The hooks that the configuration has at the moment they are to run. */
+record CurrentHooks(Supplier<HookSets> sets) implements RecoveryServices.Hooks {
+
+    @Override
+    public HookResult run(HookPoint point, HookValues values, Consumer<HookEvent> listener) {
+        return sets.get().run(point, values, listener);
+    }
+
+    @Override
+    public RecoveryServices.Hooks ofSet(String name) {
+        return sets.get().ofSet(name);
+    }
+}

@@ -1,0 +1,32 @@
+package io.quorate.app.node;
+
+import io.quorate.audit.Audit;
+import io.quorate.audit.AuditTrail;
+import io.quorate.config.Configuration;
+import io.quorate.config.mapping.ToAudit;
+import io.quorate.log.ReplicatedLog;
+import io.quorate.readmodel.ClusterView;
+import io.quorate.readmodel.ReadModel;
+import java.time.InstantSource;
+import java.util.concurrent.Executor;
+
+/** The node's audit, with the clusters that it sees. */
+final class NodeAudit {
+
+    private NodeAudit() {}
+
+    /** @param blocking where files and programs are written to */
+    static Audit of(
+            Configuration configuration,
+            ReplicatedLog log,
+            ReadModel readModel,
+            InstantSource clock,
+            Executor blocking) {
+        return AuditTrail.of(
+                ToAudit.settings(configuration),
+                log,
+                key -> readModel.view().clusterOf(key).map(ClusterView::name).orElse(""),
+                clock,
+                blocking);
+    }
+}

@@ -1,0 +1,57 @@
+package io.quorate.app.node;
+
+import io.quorate.model.Instance;
+import io.quorate.model.InstanceKey;
+import io.quorate.mysql.Accounts;
+import io.quorate.policy.Policies;
+import io.quorate.readmodel.FleetView;
+import io.quorate.readmodel.ReadModel;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.function.Supplier;
+import java.util.stream.Stream;
+
+/**
+ * The account that the policy of a server's cluster names, and behind it that of all others, so that a policy can be set
+ * before every server has the new account. A server that was never read belongs to the cluster whose servers know it: no
+ * other cluster's password is shown to it.
+ *
+ * @param common {@code MySQLTopologyUser} with its password, as it is now
+ * @param sets by the names that policies use
+ */
+record PolicyAccounts(
+        Supplier<Account> common, Supplier<Map<String, Account>> sets, Policies policies, ReadModel readModel)
+        implements Accounts {
+
+    @Override
+    public List<Account> of(InstanceKey key) {
+        Map<String, Account> named = sets.get();
+        if (named.isEmpty()) {
+            return List.of(common.get());
+        }
+        String cluster = clusterOf(key, readModel.view()).orElseGet(key::toString);
+        Account own = named.get(policies.of(cluster).credentialSet());
+        return own == null ? List.of(common.get()) : List.of(own, common.get());
+    }
+
+    private static Optional<String> clusterOf(InstanceKey key, FleetView view) {
+        boolean isRead = view.member(key).filter(m -> m.instance().isPresent()).isPresent();
+        return isRead
+                ? view.clusterOf(key).map(cluster -> cluster.name())
+                : view.clusters().stream()
+                        .filter(cluster -> cluster.topology().members().stream()
+                                .flatMap(member -> member.instance().stream())
+                                .anyMatch(instance -> knows(instance, key)))
+                        .findFirst()
+                        .map(cluster -> cluster.name());
+    }
+
+    private static boolean knows(Instance instance, InstanceKey key) {
+        return instance.replicas().contains(key)
+                || Stream.concat(
+                                instance.channels().stream().map(channel -> channel.source()),
+                                instance.group().stream().flatMap(group -> group.members().stream()))
+                        .anyMatch(key::equals);
+    }
+}

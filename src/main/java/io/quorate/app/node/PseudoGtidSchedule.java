@@ -1,0 +1,30 @@
+package io.quorate.app.node;
+
+import akka.actor.typed.ActorSystem;
+import io.quorate.concurrent.PeriodicTask;
+import io.quorate.config.Configuration;
+import io.quorate.operations.run.MarkerInjection;
+import io.quorate.operations.run.OperationServices;
+import io.quorate.readmodel.ClusterView;
+import io.quorate.readmodel.ReadModel;
+import java.security.SecureRandom;
+
+/** Has markers written every few seconds ({@code AutoPseudoGTID}). */
+final class PseudoGtidSchedule {
+
+    private PseudoGtidSchedule() {}
+
+    static void start(
+            Configuration configuration, ActorSystem<?> system, OperationServices workshop, ReadModel readModel) {
+        if (!configuration.flag("AutoPseudoGTID")) {
+            return;
+        }
+        MarkerInjection injection = new MarkerInjection(
+                workshop,
+                () -> readModel.view().clusters().stream()
+                        .map(ClusterView::topology)
+                        .toList(),
+                new SecureRandom()::nextLong);
+        PeriodicTask.each(MarkerInjection.EVERY, system, "Markers were not written", injection::round);
+    }
+}

@@ -1,0 +1,61 @@
+package io.quorate.app.node;
+
+import io.quorate.audit.Audit;
+import io.quorate.config.Finding;
+import io.quorate.config.LiveConfiguration;
+import io.quorate.config.Reconfiguration;
+import io.quorate.service.port.ConfigReloader;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.Executor;
+import java.util.stream.Collectors;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Reads the node's configuration again when a signal or somebody at the API asks for it, and says what came of it.
+ *
+ * @param audit told of signals; what comes through the API is taken down there
+ * @param blocking for reading files
+ */
+record Reload(LiveConfiguration configuration, Audit audit, Executor blocking) implements ConfigReloader {
+
+    private static final Logger LOG = LoggerFactory.getLogger(Reload.class);
+
+    @Override
+    public CompletionStage<Outcome> reload() {
+        return CompletableFuture.supplyAsync(this::now, blocking);
+    }
+
+    void onSignal() {
+        audit.record("reload-configuration", Optional.empty(), "", "SIGHUP: " + now().message());
+    }
+
+    private Outcome now() {
+        Reconfiguration compared = configuration.reload();
+        if (compared instanceof Reconfiguration.Accepted accepted) {
+            accepted.findings().stream().filter(f -> !f.isError()).forEach(finding -> LOG.info("{}", finding));
+            String message = sentence(accepted.effective(), accepted.needRestart());
+            LOG.info("{}", message);
+            return new Outcome(true, message);
+        }
+        List<Finding> findings = ((Reconfiguration.Refused) compared).findings();
+        String errors = findings.stream()
+                .filter(Finding::isError)
+                .map(Finding::toString)
+                .collect(Collectors.joining("; "));
+        LOG.error("Configuration not taken over: {}", errors);
+        return new Outcome(false, "Configuration not taken over, the node goes on with what it has: " + errors);
+    }
+
+    private static String sentence(List<String> effective, List<String> needRestart) {
+        if (effective.isEmpty() && needRestart.isEmpty()) {
+            return "Configuration read again: nothing has changed";
+        }
+        return "Configuration read again"
+                + (effective.isEmpty() ? "" : "; in force now: " + String.join(", ", effective))
+                + (needRestart.isEmpty() ? "" : "; after a restart: " + String.join(", ", needRestart));
+    }
+}

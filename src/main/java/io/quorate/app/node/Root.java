@@ -1,0 +1,318 @@
+package io.quorate.app.node;
+
+import akka.Done;
+import akka.actor.CoordinatedShutdown;
+import akka.actor.typed.ActorRef;
+import akka.actor.typed.ActorSystem;
+import akka.actor.typed.Behavior;
+import akka.actor.typed.DispatcherSelector;
+import akka.actor.typed.javadsl.ActorContext;
+import akka.actor.typed.javadsl.Behaviors;
+import io.quorate.app.log.JoinFailure;
+import io.quorate.app.log.Joiner;
+import io.quorate.app.log.LogProvider;
+import io.quorate.app.log.RaftLogProvider;
+import io.quorate.app.log.SingleLogProvider;
+import io.quorate.app.process.ErrorText;
+import io.quorate.app.process.NodeIdentity;
+import io.quorate.app.process.NodeMode;
+import io.quorate.audit.Audit;
+import io.quorate.config.Configuration;
+import io.quorate.config.LiveConfiguration;
+import io.quorate.config.mapping.ToHttp;
+import io.quorate.config.mapping.ToRaft;
+import io.quorate.discovery.DiscoverySeeds;
+import io.quorate.http.server.HttpServer;
+import io.quorate.log.Group;
+import io.quorate.log.GroupStatus;
+import io.quorate.log.Leadership;
+import io.quorate.log.ReplicatedLog;
+import io.quorate.model.InstanceKey;
+import io.quorate.readmodel.ClusterNaming;
+import io.quorate.readmodel.LiveReadModel;
+import io.quorate.readmodel.ProbeSamples;
+import io.quorate.readmodel.PublishingFacts;
+import io.quorate.readmodel.ReadModel;
+import io.quorate.recovery.run.WorkInProgress;
+import io.quorate.service.local.NoServers;
+import io.quorate.service.port.LocalMember;
+import io.quorate.service.port.OperationCommands;
+import io.quorate.service.port.Ports;
+import io.quorate.supervision.Supervisors;
+import java.net.InetSocketAddress;
+import java.time.Duration;
+import java.time.InstantSource;
+import java.util.List;
+import java.util.NavigableSet;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.Executor;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Supplier;
+
+/**
+ * The guardian: starts the parts of a node in order, and ends the node with a reason when a part it cannot do without
+ * ends.
+ */
+final class Root {
+
+    /** What the guardian is told. */
+    sealed interface Command {}
+
+    private enum LogReady implements Command {
+        INSTANCE
+    }
+
+    private record Listening(HttpServer server) implements Command {}
+
+    private record Leads(ActorRef<Supervisors.Command> target, long epoch) implements Command {}
+
+    private record CaughtUp(Leads leads, boolean isTrue) implements Command {}
+
+    private record JoinIsDue(Group group, Duration limit) implements Command {}
+
+    private record Failed(String reason) implements Command {}
+
+    /** How long running requests may go on when the node ends. */
+    private static final Duration DRAIN = Duration.ofSeconds(3);
+
+    /** How long recoveries may take to come to their end, and to record it, when the node ends. */
+    private static final Duration FINISH = Duration.ofSeconds(2);
+
+    private static final Duration ASK_AGAIN = Duration.ofMillis(200);
+
+    private final ActorContext<Command> context;
+    private final LiveConfiguration live;
+    private final Configuration configuration;
+    private final Promises promises;
+    private final InstantSource clock = InstantSource.system();
+    private final LogProvider keeper;
+    private final ReplicatedLog log;
+    private final NodeMode duties;
+    private final ProbeSamples samples;
+    private final WorkInProgress work = new WorkInProgress();
+    private Optional<Joiner> joiner = Optional.empty();
+    private volatile Supplier<List<PublishingFacts>> stores = List::of;
+
+    private Root(ActorContext<Command> context, LiveConfiguration live, NodeMode duties, Promises promises) {
+        this.context = context;
+        this.live = live;
+        this.configuration = live.current();
+        this.promises = promises;
+        this.duties = duties;
+        this.keeper = ToRaft.isGroup(configuration)
+                ? new RaftLogProvider(configuration)
+                : new SingleLogProvider(configuration, clock);
+        this.log = keeper.log();
+        this.samples = new ProbeSamples(configuration.duration("DiscoveryCollectionRetentionSeconds"));
+    }
+
+    /**
+     * What becomes known while the node starts and runs.
+     *
+     * @param address where it listens
+     * @param readModel what it sees
+     * @param seat its place in its group, if it has one
+     * @param reload by which it reads its configuration again; never of one that watches no servers
+     * @param failure completed with a reason before the node ends without being asked to
+     */
+    record Promises(
+            CompletableFuture<InetSocketAddress> address,
+            CompletableFuture<ReadModel> readModel,
+            CompletableFuture<Optional<LocalMember>> seat,
+            CompletableFuture<Reload> reload,
+            CompletableFuture<String> failure) {
+
+        Promises() {
+            this(
+                    new CompletableFuture<>(),
+                    new CompletableFuture<>(),
+                    new CompletableFuture<>(),
+                    new CompletableFuture<>(),
+                    new CompletableFuture<>());
+        }
+
+        void fail(String reason) {
+            failure.complete(reason);
+            address.completeExceptionally(new IllegalStateException(reason));
+            readModel.completeExceptionally(new IllegalStateException(reason));
+        }
+    }
+
+    static Behavior<Command> create(LiveConfiguration configuration, NodeMode duties, Promises promises) {
+        return Behaviors.setup(context -> new Root(context, configuration, duties, promises).openLog());
+    }
+
+    // ---- in the order of starting
+
+    private Behavior<Command> openLog() {
+        keeper.open(context);
+        context.pipeToSelf(keeper.ready(), (state, e) -> e == null ? LogReady.INSTANCE : new Failed(ErrorText.of(e)));
+        context.pipeToSelf(keeper.failed(), (reason, e) -> new Failed(reason == null ? ErrorText.of(e) : reason));
+        return Behaviors.receive(Command.class)
+                .onMessage(LogReady.class, m -> startParts())
+                .onMessage(Failed.class, this::onFailed)
+                .build();
+    }
+
+    private Behavior<Command> startParts() {
+        NodeIdentity identity = new NodeIdentity(configuration, clock);
+        LiveReadModel readModel = new LiveReadModel(
+                log,
+                new ClusterNaming(new TreeMap<>(configuration.mapping("ClusterNameToAlias"))),
+                () -> identity.facts(trouble()).publishingIn(stores.get()),
+                samples,
+                clock);
+        startHttp(duties == NodeMode.ALL ? watching(readModel) : keepingKeys(readModel));
+        promises.readModel().complete(readModel);
+        return Behaviors.receive(Command.class)
+                .onMessage(Listening.class, this::onListening)
+                .onMessage(JoinIsDue.class, this::onJoinIsDue)
+                .onMessage(Leads.class, this::onLeads)
+                .onMessage(CaughtUp.class, this::onCaughtUp)
+                .onMessage(Failed.class, this::onFailed)
+                .build();
+    }
+
+    /** HTTP keeps answering for a few seconds while a failed node shuts down. */
+    private Optional<String> trouble() {
+        return Optional.ofNullable(promises.failure().getNow(null)).or(keeper::trouble);
+    }
+
+    private Ports watching(LiveReadModel readModel) {
+        List<ActorRef<Void>> logActors = context.getChildren();
+        Watch watch = new Watch(context, live, keeper, readModel, samples, work, clock);
+        Ports ports = watch.start();
+        // Without one of these actors the node would answer requests but never fail a primary over.
+        context.getChildren().stream()
+                .filter(child -> !logActors.contains(child))
+                .forEach(child -> context.watchWith(
+                        child,
+                        new Failed("the component '" + child.path().name()
+                                + "' stopped after an internal error; restart the node")));
+        stores = watch.publishing()::facts;
+        promises.reload().complete(watch.reload());
+        CoordinatedShutdown.get(context.getSystem())
+                .addTask(CoordinatedShutdown.PhaseActorSystemTerminate(), "publishing", () -> {
+                    watch.publishing().close();
+                    return CompletableFuture.completedFuture(Done.getInstance());
+                });
+        log.onLeadership(leadership -> onLeadership(watch.supervisors(), leadership));
+        onLeadership(watch.supervisors(), log.leadership());
+        return ports;
+    }
+
+    private Ports keepingKeys(LiveReadModel readModel) {
+        NoServers none = new NoServers();
+        Executor blocking = context.getSystem().dispatchers().lookup(DispatcherSelector.fromConfig("quorate.hook-io"));
+        Audit audit = NodeAudit.of(configuration, log, readModel, clock, blocking);
+        return new Ports(readModel, log, none, none, OperationCommands.NONE, none, clock, keeper.seat(), audit);
+    }
+
+    /** On a thread of the log. */
+    private void onLeadership(ActorRef<Supervisors.Command> target, Leadership leadership) {
+        if (leadership.isLeader()) {
+            context.getSelf().tell(new Leads(target, leadership.epoch()));
+        }
+    }
+
+    /** What an earlier leader left is seen to once all is known of it. */
+    private Behavior<Command> onLeads(Leads leads) {
+        context.pipeToSelf(keeper.caughtUp(), (done, failure) -> new CaughtUp(leads, failure == null));
+        return Behaviors.same();
+    }
+
+    private Behavior<Command> onCaughtUp(CaughtUp caughtUp) {
+        Leads leads = caughtUp.leads();
+        if (caughtUp.isTrue()) {
+            leads.target().tell(new Supervisors.Leads(leads.epoch()));
+            proposeSeeds(leads.epoch());
+        } else if (log.leadership().epoch() == leads.epoch()) {
+            context.scheduleOnce(ASK_AGAIN, context.getSelf(), leads);
+        }
+        return Behaviors.same();
+    }
+
+    private void startHttp(Ports ports) {
+        context.pipeToSelf(
+                HttpServer.start(context.getSystem(), ToHttp.settings(configuration), ports),
+                (server, e) -> e == null
+                        ? new Listening(server)
+                        : new Failed("cannot listen on " + ToHttp.listener(configuration) + ": " + ErrorText.of(e)));
+    }
+
+    private Behavior<Command> onListening(Listening listening) {
+        HttpServer server = listening.server();
+        live.onChange(() -> server.goBy(ToHttp.settings(live.current())));
+        CoordinatedShutdown.get(context.getSystem())
+                .addTask(CoordinatedShutdown.PhaseBeforeServiceUnbind(), "leadership", this::handOver);
+        CoordinatedShutdown.get(context.getSystem())
+                .addTask(
+                        CoordinatedShutdown.PhaseServiceUnbind(),
+                        "http",
+                        () -> server.stop(DRAIN).thenApply(done -> Done.getInstance()));
+        CoordinatedShutdown.get(context.getSystem())
+                .addTask(CoordinatedShutdown.PhaseServiceStop(), "recoveries", this::letRecoveriesEnd);
+        context.getLog().info("Listening on {}", server.listensAt());
+        if (server.listensAt() instanceof InetSocketAddress tcp) {
+            promises.address().complete(tcp);
+        } else {
+            promises.address()
+                    .completeExceptionally(
+                            new IllegalStateException("the node listens at a socket: " + server.listensAt()));
+        }
+        promises.seat().complete(keeper.seat());
+        keeper.seat().ifPresent(seat -> {
+            joiner = Joiner.start(configuration, seat.group(), duties);
+            Duration limit = configuration.duration("RaftJoinTimeoutSeconds");
+            if (!limit.isZero()) {
+                context.scheduleOnce(limit, context.getSelf(), new JoinIsDue(seat.group(), limit));
+            }
+        });
+        return Behaviors.same();
+    }
+
+    /** A recovery that can end here need not be taken over. */
+    private CompletionStage<Done> handOver() {
+        return letRecoveriesEnd().thenCompose(ended -> keeper.handOver()).thenApply(done -> Done.getInstance());
+    }
+
+    private CompletionStage<Done> letRecoveriesEnd() {
+        return work.ended()
+                .toCompletableFuture()
+                .thenApply(all -> Done.getInstance())
+                .completeOnTimeout(Done.getInstance(), FINISH.toMillis(), TimeUnit.MILLISECONDS);
+    }
+
+    private void proposeSeeds(long epoch) {
+        NavigableSet<InstanceKey> seeds = new TreeSet<>();
+        for (String seed : configuration.texts("DiscoverySeeds")) {
+            InstanceKey.parse(seed, configuration.integer("DefaultInstancePort"))
+                    .ifPresent(seeds::add);
+        }
+        ActorSystem<?> system = context.getSystem();
+        new DiscoverySeeds(
+                        seeds,
+                        log,
+                        retry -> system.scheduler().scheduleOnce(ASK_AGAIN, retry, system.executionContext()))
+                .propose(epoch);
+    }
+
+    /** Once a group was joined, its leader may be away for as long as it likes. */
+    private Behavior<Command> onJoinIsDue(JoinIsDue due) {
+        GroupStatus status = due.group().status();
+        boolean hasJoined = status.term() > 0 && (status.leader().isPresent() || status.appliedIndex() > 0);
+        return hasJoined
+                ? Behaviors.same()
+                : onFailed(new Failed(JoinFailure.sentence(configuration, status.self(), due.limit(), joiner)));
+    }
+
+    private Behavior<Command> onFailed(Failed failed) {
+        context.getLog().error("The node ends: {}", failed.reason());
+        promises.fail(failed.reason());
+        return Behaviors.stopped();
+    }
+}

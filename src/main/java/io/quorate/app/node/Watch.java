@@ -1,0 +1,376 @@
+package io.quorate.app.node;
+
+import akka.actor.typed.ActorRef;
+import akka.actor.typed.DispatcherSelector;
+import akka.actor.typed.javadsl.ActorContext;
+import io.quorate.app.log.LogProvider;
+import io.quorate.app.process.NodeIdentity;
+import io.quorate.audit.Audit;
+import io.quorate.concurrent.PeriodicTask;
+import io.quorate.config.Configuration;
+import io.quorate.config.CredentialSets;
+import io.quorate.config.LiveConfiguration;
+import io.quorate.config.mapping.ToHooks;
+import io.quorate.config.mapping.ToMysql;
+import io.quorate.config.mapping.ToOperations;
+import io.quorate.config.mapping.ToPolicy;
+import io.quorate.config.mapping.ToProbing;
+import io.quorate.config.mapping.ToSupervision;
+import io.quorate.discovery.ClusterRecognition;
+import io.quorate.hooks.HookPoint;
+import io.quorate.hooks.HookSettings;
+import io.quorate.hooks.RoleSwap;
+import io.quorate.log.ReplicatedLog;
+import io.quorate.model.InstanceKey;
+import io.quorate.model.Observation;
+import io.quorate.model.ProbeFailure;
+import io.quorate.mysql.Accounts;
+import io.quorate.mysql.jdbc.JdbcServerGateways;
+import io.quorate.operations.plan.ReplicaRanking;
+import io.quorate.operations.query.LiveServerQueries;
+import io.quorate.operations.run.OperationReport;
+import io.quorate.operations.run.OperationRequest;
+import io.quorate.operations.run.OperationServices;
+import io.quorate.operations.run.Operations;
+import io.quorate.operations.run.RequestBook;
+import io.quorate.policy.ClusterPolicy;
+import io.quorate.policy.SetPolicies;
+import io.quorate.probing.Fleet;
+import io.quorate.publishing.HostNames;
+import io.quorate.publishing.external.PrimaryPublisher;
+import io.quorate.readiness.FilterReport;
+import io.quorate.readiness.IncompleteDataTags;
+import io.quorate.readiness.LiveReadiness;
+import io.quorate.readiness.NamedFilters;
+import io.quorate.readmodel.ClusterView;
+import io.quorate.readmodel.LiveReadModel;
+import io.quorate.readmodel.ProbeSample;
+import io.quorate.readmodel.ProbeSamples;
+import io.quorate.recovery.plan.FailoverRanking;
+import io.quorate.recovery.plan.outlook.Outlooks;
+import io.quorate.recovery.run.ForsakenRecoveries;
+import io.quorate.recovery.run.OnRequest;
+import io.quorate.recovery.run.PendingReplicas;
+import io.quorate.recovery.run.RecoveryServices;
+import io.quorate.recovery.run.WorkInProgress;
+import io.quorate.service.local.FleetDiscovery;
+import io.quorate.service.local.LimitedDiscovery;
+import io.quorate.service.local.OperatorOperations;
+import io.quorate.service.local.OperatorRecovery;
+import io.quorate.service.local.OperatorTakeovers;
+import io.quorate.service.port.Ports;
+import io.quorate.service.port.ReadinessQueries;
+import io.quorate.supervision.Environment;
+import io.quorate.supervision.LastKnownTopology;
+import io.quorate.supervision.RejoinWatch;
+import io.quorate.supervision.ReturnWatch;
+import io.quorate.supervision.Supervisor;
+import io.quorate.supervision.Supervisors;
+import io.quorate.supervision.WritableReplicaRepair;
+import java.time.Duration;
+import java.time.InstantSource;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.Executor;
+import java.util.function.Consumer;
+import java.util.function.Predicate;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * The parts of a node that watches servers: connections, probes, supervision with its recoveries, and operations. Started
+ * once, by the guardian, whose children they are.
+ */
+final class Watch {
+
+    private static final Logger LOG = LoggerFactory.getLogger(Watch.class);
+
+    private final ActorContext<?> context;
+    private final LiveConfiguration live;
+    private final Configuration configuration;
+    private final LogProvider keeper;
+    private final ReplicatedLog log;
+    private final LiveReadModel readModel;
+    private final ProbeSamples samples;
+    private final WorkInProgress work;
+    private final InstantSource clock;
+    private final SetPolicies policies;
+    private final JdbcServerGateways gateways;
+    private final HostNames hostNames;
+    private final PrimaryPublisher publishing;
+    private volatile @Nullable ActorRef<Supervisors.Command> supervisors;
+    private volatile @Nullable OperatorOperations operator;
+    private volatile @Nullable Reload reload;
+
+    Watch(
+            ActorContext<?> context,
+            LiveConfiguration live,
+            LogProvider keeper,
+            LiveReadModel readModel,
+            ProbeSamples samples,
+            WorkInProgress work,
+            InstantSource clock) {
+        this.context = context;
+        this.live = live;
+        this.configuration = live.current();
+        this.keeper = keeper;
+        this.log = keeper.log();
+        this.readModel = readModel;
+        this.samples = samples;
+        this.work = work;
+        this.clock = clock;
+        this.policies = new SetPolicies(
+                live.part(c -> ToPolicy.configured(c, NodeIdentity.hostname())),
+                () -> log.state().clusters());
+        this.gateways = new JdbcServerGateways(
+                ToMysql.settings(configuration),
+                new PolicyAccounts(
+                        live.part(c ->
+                                new Accounts.Account(c.text("MySQLTopologyUser"), c.secret("MySQLTopologyPassword"))),
+                        live.part(CredentialSets::accounts),
+                        policies,
+                        readModel),
+                () -> log.state().notes().unresolved(),
+                clock);
+        this.hostNames = new ResolvedNames(gateways.resolver(), executor("quorate.probe-io"));
+        this.publishing = PrimaryPublisher.start(configuration, log, readModel, hostNames, clock);
+    }
+
+    /** What the surfaces may ask of it. */
+    Ports start() {
+        Supplier<HookSets> hooks = live.part(this::hooks);
+        RecoveryServices surroundings = surroundings(new CurrentHooks(hooks));
+        ActorRef<Supervisors.Command> started = startSupervision(surroundings);
+        FleetDiscovery discovery =
+                new FleetDiscovery(context.getSystem(), started, live.part(ToSupervision::discovery));
+        ClusterRecognition.start(context.getSystem(), log, readModel, clock);
+        PeriodicTask.each(
+                ForsakenRecoveries.EVERY,
+                context.getSystem(),
+                "It was not seen to recoveries that nobody works on",
+                new ForsakenRecoveries(log, work, clock)::look);
+        PeriodicTask.each(
+                PendingReplicas.EVERY,
+                context.getSystem(),
+                "Retry of pending replicas failed",
+                new PendingReplicas(surroundings)::retry);
+        TopologyRecording.start(configuration, context.getSystem(), log, readModel, clock);
+        Audit audit = NodeAudit.of(configuration, log, readModel, clock, executor("quorate.hook-io"));
+        Reload asked = new Reload(live, audit, executor("quorate.operation-io"));
+        reload = asked;
+        return new Ports(
+                readModel,
+                log,
+                new LimitedDiscovery(discovery, executor("quorate.http")),
+                new OperatorRecovery(
+                        context.getSystem(),
+                        started,
+                        OperatorTakeovers.start(context, surroundings, live, discovery::probe),
+                        foresight(surroundings, hooks),
+                        new OnRequest(new RequestBook(log, clock, keeper.node())),
+                        Optional.empty()),
+                operations(discovery, surroundings),
+                new ResolvedNames(gateways.resolver(), executor("quorate.http-io")),
+                clock,
+                keeper.seat(),
+                audit,
+                asked);
+    }
+
+    /** To be closed at the end. */
+    PrimaryPublisher publishing() {
+        return publishing;
+    }
+
+    /** Once started. */
+    Reload reload() {
+        return required(reload);
+    }
+
+    /** Once started. */
+    ActorRef<Supervisors.Command> supervisors() {
+        return required(supervisors);
+    }
+
+    private static <T> T required(@Nullable T part) {
+        if (part == null) {
+            throw new IllegalStateException("not started yet");
+        }
+        return part;
+    }
+
+    private OperatorOperations operations(FleetDiscovery discovery, RecoveryServices surroundings) {
+        ReplicaRanking ranking = (topology, source) ->
+                new FailoverRanking(surroundings.policies().of(topology.name()).recovery()).rank(topology, source);
+        Predicate<InstanceKey> movesEvents = primary -> surroundings
+                .policies()
+                .of(readModel
+                        .view()
+                        .clusterOf(primary)
+                        .map(cluster -> cluster.topology().name())
+                        .orElse(primary.toString()))
+                .recovery()
+                .promotion()
+                .movesEvents();
+        OperationServices workshop = new OperationServices(
+                        keeper.node(),
+                        log,
+                        gateways,
+                        key -> readModel.view().clusterOf(key).map(ClusterView::topology),
+                        discovery::probe,
+                        live.part(c -> ToOperations.policy(c).rankingBy(ranking).movingEvents(movesEvents)),
+                        executor("quorate.operation-io"),
+                        clock)
+                .telling(swapHooks(surroundings));
+        PseudoGtidSchedule.start(configuration, context.getSystem(), workshop, readModel);
+        OperatorOperations started = new OperatorOperations(
+                context.getSystem(),
+                context.spawn(Operations.create(workshop), "operations"),
+                workshop.rules(),
+                new LiveServerQueries(workshop.runningOn(executor("quorate.http-io"))));
+        operator = started;
+        return started;
+    }
+
+    /** {@code PostTakeMasterProcesses} after an operator's take-master; nothing depends on them. */
+    private OperationServices.RoleSwaps swapHooks(RecoveryServices with) {
+        return (promoted, demoted) -> CompletableFuture.supplyAsync(
+                () -> with.hooks()
+                        .ofSet(with.policies().of(demoted.toString()).hookSet())
+                        .run(
+                                HookPoint.POST_TAKE_PRIMARY,
+                                new RoleSwap(promoted, demoted),
+                                event -> LOG.info("{}", event.describe())),
+                with.hookIo());
+    }
+
+    private ActorRef<Supervisors.Command> startSupervision(RecoveryServices surroundings) {
+        LastKnownTopology lastKnown = new LastKnownTopology(log, gateways::remember, gateways::restore);
+        log.onApplied(lastKnown::onApplied);
+        lastKnown.onApplied(log.state());
+        ActorRef<Fleet.Command> fleet = context.spawn(
+                Fleet.create(
+                        gateways,
+                        seen -> forward(lastKnown.observe(seen)),
+                        ToProbing.settings(configuration),
+                        executor("quorate.probe-io"),
+                        clock),
+                "fleet");
+        Environment environment = new Environment(
+                fleet,
+                readModel,
+                readModel,
+                surroundings,
+                live.part(c -> c.duration("UnseenInstanceForgetHours")),
+                clock.instant());
+        ActorRef<Supervisors.Command> started = context.spawn(
+                Supervisors.create(
+                        log,
+                        fleet,
+                        name -> Supervisor.create(name, environment),
+                        live.part(ToSupervision::discovery),
+                        live.part(ToSupervision::housekeeping),
+                        new InheritedHooks(environment.recovery(), keeper.seat()),
+                        onlooker(surroundings, fleet),
+                        clock),
+                "supervisors");
+        supervisors = started;
+        WriteProbeSchedule.start(
+                configuration,
+                context.getSystem(),
+                log,
+                readModel,
+                gateways,
+                started,
+                executor("quorate.operation-io"),
+                clock);
+        log.onApplied(state -> started.tell(Supervisors.StateApplied.INSTANCE));
+        live.onChange(() -> started.tell(Supervisors.StateApplied.INSTANCE));
+        started.tell(Supervisors.StateApplied.INSTANCE);
+        return started;
+    }
+
+    private Consumer<Observation> onlooker(RecoveryServices surroundings, ActorRef<Fleet.Command> fleet) {
+        Duration awaited = configuration.duration("AwaitFailedPrimaryHours");
+        ReturnWatch returning = new ReturnWatch(surroundings, awaited, keys -> fleet.tell(new Fleet.Await(keys)));
+        RejoinWatch rejoining =
+                new RejoinWatch(surroundings, key -> readModel.view().member(key), this::operate, awaited);
+        WritableReplicaRepair repair = new WritableReplicaRepair(
+                surroundings, key -> readModel.view().clusterOf(key).map(ClusterView::topology), this::operate);
+        return seen -> {
+            returning.look(seen);
+            repair.look(seen);
+            rejoining.look(seen);
+        };
+    }
+
+    private CompletionStage<OperationReport> operate(OperationRequest request) {
+        OperatorOperations started = operator;
+        return started == null
+                ? CompletableFuture.failedFuture(new IllegalStateException("not started yet"))
+                : started.run(request);
+    }
+
+    private ReadinessQueries foresight(RecoveryServices surroundings, Supplier<HookSets> hooks) {
+        Supplier<NamedFilters> filters = live.part(NamedFilters::of);
+        FilterReport.start(context.getSystem(), readModel, filters);
+        IncompleteDataTags.start(context.getSystem(), readModel, log);
+        return new LiveReadiness(
+                readModel,
+                cluster -> {
+                    ClusterPolicy policy = surroundings.policies().of(cluster.name());
+                    return new Outlooks.Rules(
+                            policy.recovery(),
+                            policy.analysis(),
+                            hooks.get().vetoByMissingShell(),
+                            ToPolicy.asksForLag(configuration));
+                },
+                filters,
+                clock);
+    }
+
+    private HookSets hooks(Configuration c) {
+        HookSettings common = ToHooks.settings(c);
+        // What is wrong with the hooks' texts was told when the file was read; whether the shell is there was not.
+        common.findings().stream()
+                .filter(finding -> finding.startsWith("ProcessesShellCommand"))
+                .forEach(LOG::warn);
+        return HookSets.of(common, c);
+    }
+
+    private RecoveryServices surroundings(CurrentHooks hooks) {
+        return new RecoveryServices(
+                keeper.node(),
+                log,
+                gateways,
+                publishing.before(hooks),
+                policies,
+                configuration.text("KVClusterMasterPrefix"),
+                executor("quorate.operation-io"),
+                executor("quorate.hook-io"),
+                work,
+                clock);
+    }
+
+    /** The fleet is started first, but has nobody to look at before the supervisors tell it to. */
+    private void forward(Observation observation) {
+        samples.add(new ProbeSample(
+                observation.lastChecked().orElseGet(clock::instant),
+                observation.key(),
+                observation.latency(),
+                observation.latency(),
+                Duration.ZERO,
+                observation.failure().map(ProbeFailure::message)));
+        ActorRef<Supervisors.Command> target = supervisors;
+        if (target != null) {
+            target.tell(new Supervisors.Observed(observation));
+        }
+    }
+
+    private Executor executor(String dispatcher) {
+        return context.getSystem().dispatchers().lookup(DispatcherSelector.fromConfig(dispatcher));
+    }
+}

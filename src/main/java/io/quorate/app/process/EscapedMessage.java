@@ -1,0 +1,14 @@
+package io.quorate.app.process;
+
+import ch.qos.logback.classic.pattern.ClassicConverter;
+import ch.qos.logback.classic.spi.ILoggingEvent;
+import io.quorate.model.Printable;
+
+/** A log message on one line, with control characters escaped. Named in {@code logback.xml}. */
+public final class EscapedMessage extends ClassicConverter {
+
+    @Override
+    public String convert(ILoggingEvent event) {
+        return Printable.line(String.valueOf(event.getFormattedMessage()));
+    }
+}

@@ -1,0 +1,49 @@
+package io.quorate.app.process;
+
+import io.quorate.config.Configuration;
+import io.quorate.config.mapping.ToJournal;
+import io.quorate.readmodel.NodeFacts;
+import java.net.InetAddress;
+import java.net.UnknownHostException;
+import java.security.SecureRandom;
+import java.time.Instant;
+import java.time.InstantSource;
+import java.util.HexFormat;
+import java.util.Optional;
+
+/** Who this node is: made once at its start. */
+public final class NodeIdentity {
+
+    private static final int TOKEN_BYTES = 32;
+
+    private final NodeFacts facts;
+
+    public NodeIdentity(Configuration configuration, InstantSource clock) {
+        Instant now = clock.instant();
+        facts = new NodeFacts(
+                hostname(), token(), Version.text(), ToJournal.description(configuration), now, Optional.empty());
+    }
+
+    /** @param trouble why the node is not healthy; empty when it is */
+    public NodeFacts facts(Optional<String> trouble) {
+        return trouble.isEmpty()
+                ? facts
+                : new NodeFacts(
+                        facts.hostname(), facts.token(), facts.version(), facts.database(), facts.startedAt(), trouble);
+    }
+
+    /** This machine's name; {@code localhost} where it has none that resolves. */
+    public static String hostname() {
+        try {
+            return InetAddress.getLocalHost().getHostName();
+        } catch (UnknownHostException e) {
+            return "localhost";
+        }
+    }
+
+    private static String token() {
+        byte[] bytes = new byte[TOKEN_BYTES];
+        new SecureRandom().nextBytes(bytes);
+        return HexFormat.of().formatHex(bytes);
+    }
+}

@@ -1,0 +1,45 @@
+package io.quorate.app.process;
+
+import java.lang.reflect.InvocationHandler;
+import java.lang.reflect.Proxy;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Handlers for POSIX signals.
+ *
+ * <p>Reached by reflection: the class is part of every JDK (module {@code jdk.unsupported}), but naming it is a warning
+ * that cannot be switched off.
+ */
+public final class Signals {
+
+    private static final Logger LOG = LoggerFactory.getLogger(Signals.class);
+
+    private Signals() {}
+
+    /** Runs this at each signal of that name, such as HUP, on a thread of the JVM's. Where there is no such signal, never. */
+    public static void on(String name, Runnable reaction) {
+        try {
+            Class<?> signal = Class.forName("sun.misc.Signal");
+            Class<?> handler = Class.forName("sun.misc.SignalHandler");
+            Object proxy =
+                    Proxy.newProxyInstance(Signals.class.getClassLoader(), new Class<?>[] {handler}, calling(reaction));
+            signal.getMethod("handle", signal, handler)
+                    .invoke(null, signal.getConstructor(String.class).newInstance(name), proxy);
+        } catch (ReflectiveOperationException | RuntimeException e) {
+            LOG.warn("SIG{} is not handled on this system and ends the node: {}", name, ErrorText.of(e));
+        }
+    }
+
+    private static InvocationHandler calling(Runnable reaction) {
+        return (proxy, method, arguments) -> switch (method.getName()) {
+            case "handle" -> {
+                reaction.run();
+                yield null;
+            }
+            case "hashCode" -> System.identityHashCode(proxy);
+            case "equals" -> arguments != null && proxy == arguments[0];
+            default -> "signal handler";
+        };
+    }
+}

@@ -1,0 +1,31 @@
+package io.quorate.discovery;
+
+import io.quorate.log.ReplicatedLog;
+import io.quorate.model.InstanceKey;
+import io.quorate.statemachine.FleetChange;
+import java.util.NavigableSet;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.concurrent.Executor;
+
+/**
+ * Adds the configured seeds to the known servers.
+ *
+ * @param later runs a retry after a pause
+ */
+public record DiscoverySeeds(Set<InstanceKey> seeds, ReplicatedLog log, Executor later) {
+
+    /** Retries a failed proposal for as long as the epoch lasts; the next leader proposes the seeds itself. */
+    public void propose(long epoch) {
+        NavigableSet<InstanceKey> unknown = new TreeSet<>(seeds);
+        unknown.removeAll(log.state().fleet().known());
+        if (unknown.isEmpty() || log.leadership().epoch() != epoch) {
+            return;
+        }
+        log.propose(new FleetChange.Discover(unknown)).whenComplete((outcome, failure) -> {
+            if (failure != null) {
+                later.execute(() -> propose(epoch));
+            }
+        });
+    }
+}

@@ -1,0 +1,167 @@
+package io.quorate.http.auth;
+
+import akka.http.javadsl.model.HttpHeader;
+import akka.http.javadsl.model.HttpRequest;
+import akka.http.javadsl.model.HttpResponse;
+import akka.http.javadsl.model.headers.RawHeader;
+import io.quorate.api.Envelope;
+import io.quorate.audit.Audit;
+import io.quorate.http.Answer;
+import io.quorate.http.ApiRequest;
+import io.quorate.http.BadRequest;
+import io.quorate.http.Caller;
+import io.quorate.http.Settings;
+import io.quorate.http.routing.Callers;
+import io.quorate.log.ReplicatedLog;
+import io.quorate.service.Failures;
+import io.quorate.service.port.LocalMember;
+import io.quorate.service.port.Ports;
+import io.quorate.statemachine.ClusterState;
+import io.quorate.statemachine.Outcome;
+import io.quorate.statemachine.RegistrationChange.AcquireAccessToken;
+import io.quorate.statemachine.RegistrationChange.GenerateAccessToken;
+import io.quorate.statemachine.Registrations.AccessToken;
+import java.nio.charset.StandardCharsets;
+import java.security.MessageDigest;
+import java.security.NoSuchAlgorithmException;
+import java.time.InstantSource;
+import java.util.HexFormat;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+
+/**
+ * Access by tokens: somebody who may write makes one and gives its public half to a person, who opens {@code
+ * /web/access-token} with it in time and is given a cookie with a secret. The log holds only the secret's digest.
+ */
+public final class AccessTokens {
+
+    private static final String COOKIE = "access-token";
+
+    private final ReplicatedLog log;
+    private final InstantSource clock;
+    private final Settings settings;
+    private final TokenGenerator fresh;
+    private final Audit audit;
+    private final Optional<LocalMember> seat;
+
+    public AccessTokens(Ports ports, Settings settings) {
+        this(ports.log(), ports.clock(), ports.audit(), ports.seat(), settings);
+    }
+
+    public AccessTokens(
+            ReplicatedLog log, InstantSource clock, Audit audit, Optional<LocalMember> seat, Settings settings) {
+        this.log = log;
+        this.clock = clock;
+        this.audit = audit;
+        this.seat = seat;
+        this.settings = settings;
+        this.fresh = new TokenGenerator(settings);
+    }
+
+    /** A token that does not exist yet. */
+    public GenerateAccessToken fresh(String owner, boolean isReentrant) {
+        if (owner.isEmpty() || owner.length() > TokenGenerator.LONGEST_NAME) {
+            throw new BadRequest(
+                    "The owner of an access token has 1 to " + TokenGenerator.LONGEST_NAME + " characters");
+        }
+        return fresh.of(owner, isReentrant, clock.instant());
+    }
+
+    /** Whom the cookie belongs to; empty without one that holds. */
+    Optional<String> owner(HttpRequest request) {
+        for (HttpHeader header : request.getHeaders()) {
+            if (header.is("cookie")) {
+                for (String pair : header.value().split(";", -1)) {
+                    Optional<String> owner = ofCookie(pair.strip());
+                    if (owner.isPresent()) {
+                        return owner;
+                    }
+                }
+            }
+        }
+        return Optional.empty();
+    }
+
+    private Optional<String> ofCookie(String pair) {
+        if (!pair.startsWith(COOKIE + "=")) {
+            return Optional.empty();
+        }
+        String value = pair.substring(COOKIE.length() + 1).replace("\"", "");
+        int colon = value.indexOf(':');
+        if (colon < 0) {
+            return Optional.empty();
+        }
+        Map<String, AccessToken> all = log.state().registrations().accessTokens();
+        return Optional.ofNullable(all.get(value.substring(0, colon)))
+                .filter(token -> token.admits(digest(value.substring(colon + 1)), clock.instant()))
+                .map(AccessToken::owner);
+    }
+
+    /** Gives a cookie and sends the browser to the page; or says why not, with status 200 as a page always did. */
+    public CompletionStage<Answer> acquire(HttpRequest request, Caller caller) {
+        String publicToken = new ApiRequest(request, Map.of(), caller, "").query("publicToken");
+        String secret = fresh.secret();
+        return catchUpOn(publicToken)
+                .thenCompose(done -> exchange(
+                        new AcquireAccessToken(publicToken, digest(secret), clock.instant()),
+                        Callers.direct(request, caller)))
+                .handle((outcome, failure) -> failure == null
+                        ? acquired(outcome, publicToken, secret)
+                        : refused("the access token cannot be exchanged now: " + Failures.sentence(failure)));
+    }
+
+    /** A follower may not have applied a new token yet. */
+    private CompletionStage<Void> catchUpOn(String publicToken) {
+        return seat.isEmpty() || log.state().registrations().accessTokens().containsKey(publicToken)
+                ? CompletableFuture.completedFuture(null)
+                : seat.get().group().readBarrier();
+    }
+
+    /** Callers without write access get here, so only a usable token reaches the Raft log. */
+    private CompletionStage<Outcome> exchange(AcquireAccessToken change, String by) {
+        ClusterState state = log.state();
+        AccessToken token = state.registrations().accessTokens().get(change.publicToken());
+        Outcome expected = change.applyTo(state).outcome();
+        if (token == null || !(expected instanceof Outcome.Done)) {
+            return CompletableFuture.completedFuture(expected);
+        }
+        return log.propose(change).thenApply(outcome -> {
+            audit.record(
+                    "acquire-access-token",
+                    Optional.empty(),
+                    by,
+                    outcome.fold(id -> "Signed in as " + token.owner(), why -> "failed: " + why));
+            return outcome;
+        });
+    }
+
+    private Answer acquired(Outcome outcome, String publicToken, String secret) {
+        return outcome.fold(
+                id -> Answer.raw(HttpResponse.create()
+                        .withStatus(302)
+                        .addHeader(RawHeader.create("Set-Cookie", cookie(publicToken + ":" + secret)))
+                        .addHeader(RawHeader.create("Location", settings.urlPrefix() + "/"))),
+                AccessTokens::refused);
+    }
+
+    private static Answer refused(String why) {
+        return Answer.withStatus(200, Envelope.error(why));
+    }
+
+    /** Not for scripts, nor for requests that another site makes. */
+    private String cookie(String value) {
+        boolean isEncrypted = settings.transport().encryptionOfListener().isPresent();
+        return COOKIE + "=" + value + "; Path=/; HttpOnly; SameSite=Strict" + (isEncrypted ? "; Secure" : "");
+    }
+
+    private static String digest(String secret) {
+        try {
+            byte[] sum = MessageDigest.getInstance("SHA-256").digest(secret.getBytes(StandardCharsets.UTF_8));
+            return HexFormat.of().formatHex(sum);
+        } catch (NoSuchAlgorithmException e) {
+            throw new IllegalStateException("SHA-256 is part of every Java", e);
+        }
+    }
+}

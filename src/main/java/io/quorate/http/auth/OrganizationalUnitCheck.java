@@ -1,0 +1,72 @@
+package io.quorate.http.auth;
+
+import akka.http.javadsl.model.AttributeKeys;
+import akka.http.javadsl.model.ContentTypes;
+import akka.http.javadsl.model.HttpEntities;
+import akka.http.javadsl.model.HttpRequest;
+import akka.http.javadsl.model.HttpResponse;
+import akka.http.javadsl.model.SslSessionInfo;
+import io.quorate.http.Encryption;
+import java.security.cert.Certificate;
+import java.security.cert.X509Certificate;
+import java.util.Optional;
+import javax.naming.InvalidNameException;
+import javax.naming.ldap.LdapName;
+import javax.naming.ldap.Rdn;
+
+/** Whether a client's certificate belongs to one of the organizational units that are let in. */
+public final class OrganizationalUnitCheck {
+
+    private static final HttpResponse NO_TLS = denied("No TLS");
+    private static final HttpResponse INVALID_UNIT = denied("Invalid OU");
+
+    private final Optional<Encryption.Units> units;
+    private final String statusPath;
+
+    /** @param statusPath may be asked without, unless the configuration says otherwise */
+    public OrganizationalUnitCheck(Optional<Encryption.Units> units, String statusPath) {
+        this.units = units;
+        this.statusPath = statusPath;
+    }
+
+    private static HttpResponse denied(String why) {
+        return HttpResponse.create()
+                .withStatus(401)
+                .withEntity(HttpEntities.create(ContentTypes.TEXT_PLAIN_UTF8, why + "\n"));
+    }
+
+    /** What to answer instead; empty when the caller may go on. */
+    public Optional<HttpResponse> refusal(HttpRequest request, String path) {
+        if (units.isEmpty() || (path.equals(statusPath) && !units.get().checksStatus())) {
+            return Optional.empty();
+        }
+        Optional<X509Certificate> shown =
+                request.getAttribute(AttributeKeys.sslSession).flatMap(OrganizationalUnitCheck::verified);
+        if (shown.isEmpty()) {
+            return Optional.of(NO_TLS);
+        }
+        return isValid(shown.get(), units.get()) ? Optional.empty() : Optional.of(INVALID_UNIT);
+    }
+
+    /** The client's own certificate; the handshake has verified its chain. */
+    private static Optional<X509Certificate> verified(SslSessionInfo session) {
+        try {
+            Certificate[] chain = session.getSession().getPeerCertificates();
+            return chain.length > 0 && chain[0] instanceof X509Certificate own ? Optional.of(own) : Optional.empty();
+        } catch (javax.net.ssl.SSLPeerUnverifiedException e) {
+            return Optional.empty();
+        }
+    }
+
+    private static boolean isValid(X509Certificate certificate, Encryption.Units units) {
+        try {
+            return new LdapName(certificate.getSubjectX500Principal().getName())
+                    .getRdns().stream()
+                            .filter(part -> part.getType().equalsIgnoreCase("OU"))
+                            .map(Rdn::getValue)
+                            .anyMatch(unit -> units.valid().contains(unit.toString()));
+        } catch (InvalidNameException e) {
+            return false;
+        }
+    }
+}

@@ -1,0 +1,74 @@
+package io.quorate.http.hraftd;
+
+import io.quorate.audit.Audit;
+import java.time.Duration;
+import java.util.Collection;
+import java.util.Comparator;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.Executor;
+import java.util.stream.Collectors;
+
+/**
+ * Audits key writes, without their values. A write under the publication prefix always gets its own record. Other
+ * writes are summarised once a caller exceeds a rate, since a busy client would otherwise push every operator action out
+ * of the bounded audit history within seconds. Thread-safe.
+ */
+final class KeyAudit {
+
+    static final Duration WINDOW = Duration.ofMinutes(1);
+    static final int RECORDS_PER_WINDOW = 10;
+
+    private static final int MAX_CALLERS = 1_000;
+    private static final int KEYS_NAMED = 10;
+
+    private final Audit audit;
+    private final String publicationPrefix;
+    private final Executor afterWindow;
+    private final Map<String, Long> writesByCaller = new ConcurrentHashMap<>();
+
+    /** @param afterWindow runs a task when {@link #WINDOW} has passed */
+    KeyAudit(Audit audit, String publicationPrefix, Executor afterWindow) {
+        this.audit = audit;
+        this.publicationPrefix = publicationPrefix;
+        this.afterWindow = afterWindow;
+    }
+
+    void record(String type, Collection<String> keys, String by, String result) {
+        if (keys.stream().anyMatch(this::isPublished) || isWithinRate(by)) {
+            String named = keys.stream()
+                    .sorted(Comparator.comparing(key -> !isPublished(key)))
+                    .limit(KEYS_NAMED)
+                    .collect(Collectors.joining(", "));
+            String more = keys.size() > KEYS_NAMED ? " and " + (keys.size() - KEYS_NAMED) + " more" : "";
+            audit.record(type, Optional.empty(), by, result + "; keys: " + named + more);
+        }
+    }
+
+    private boolean isPublished(String key) {
+        return key.startsWith(publicationPrefix);
+    }
+
+    private boolean isWithinRate(String by) {
+        if (writesByCaller.size() >= MAX_CALLERS && !writesByCaller.containsKey(by)) {
+            return true;
+        }
+        long writes = writesByCaller.merge(by, 1L, Long::sum);
+        if (writes == 1) {
+            afterWindow.execute(() -> summarise(by));
+        }
+        return writes <= RECORDS_PER_WINDOW;
+    }
+
+    private void summarise(String by) {
+        Long writes = writesByCaller.remove(by);
+        if (writes != null && writes > RECORDS_PER_WINDOW) {
+            audit.record(
+                    "write-keys",
+                    Optional.empty(),
+                    by,
+                    (writes - RECORDS_PER_WINDOW) + " more writes in the last minute, none under " + publicationPrefix);
+        }
+    }
+}

@@ -1,0 +1,99 @@
+package io.quorate.http.hraftd;
+
+import akka.http.javadsl.model.HttpRequest;
+import akka.http.javadsl.model.Query;
+import akka.http.javadsl.model.Uri;
+import akka.http.scaladsl.model.IllegalUriException;
+import akka.japi.Pair;
+import io.quorate.http.BadRequest;
+import io.quorate.statemachine.KeyValueChange.Condition;
+import java.nio.charset.StandardCharsets;
+import java.util.List;
+import java.util.Optional;
+
+/** What stands behind the question mark of a request for keys. */
+final class KeyQuery {
+
+    static final int MOST_LISTED = 10_000;
+
+    private static final List<String> CONDITIONS = List.of("ifAbsent", "ifValue", "ifVersion");
+
+    private final Query query;
+
+    private KeyQuery(Query query) {
+        this.query = query;
+    }
+
+    static KeyQuery of(HttpRequest request) {
+        try {
+            return new KeyQuery(request.getUri().query(StandardCharsets.UTF_8, Uri.RELAXED));
+        } catch (IllegalUriException e) {
+            throw new BadRequest("the query cannot be read; encode it as application/x-www-form-urlencoded");
+        }
+    }
+
+    /** Whether nothing is asked, found out without building anything. */
+    static boolean isEmpty(HttpRequest request) {
+        return request.getUri().rawQueryString().isEmpty();
+    }
+
+    Optional<String> get(String name) {
+        return query.get(name);
+    }
+
+    int limit() {
+        return get("limit")
+                .map(text -> (int) number("limit", text, MOST_LISTED))
+                .orElse(MOST_LISTED);
+    }
+
+    /** Where to go on; empty when not given. */
+    Optional<Long> from() {
+        return get("from").map(text -> number("from", text, Long.MAX_VALUE));
+    }
+
+    /** The condition on a key that is to be written: {@code ifVersion}, {@code ifValue}, {@code ifAbsent}. */
+    Optional<Condition> condition(String key) {
+        Optional<Long> version = get("ifVersion").map(text -> number("ifVersion", text, Long.MAX_VALUE));
+        Optional<String> value = get("ifValue");
+        refuseUnknownConditions();
+        if (get("ifAbsent").filter(KeyQuery::isTrue).isPresent()) {
+            return Optional.of(Condition.absent(key));
+        }
+        return version.isEmpty() && value.isEmpty()
+                ? Optional.empty()
+                : Optional.of(new Condition(key, version, value));
+    }
+
+    /** A misspelt condition must not become none. */
+    private void refuseUnknownConditions() {
+        query.toList().stream()
+                .map(Pair::first)
+                .filter(name -> name.regionMatches(true, 0, "if", 0, 2) && !CONDITIONS.contains(name))
+                .findFirst()
+                .ifPresent(name -> {
+                    throw new BadRequest("there is no condition '" + name + "'; there are " + CONDITIONS);
+                });
+    }
+
+    /** {@code ?ifAbsent} alone also says so. */
+    private static boolean isTrue(String text) {
+        return switch (text) {
+            case "", "true" -> true;
+            case "false" -> false;
+            default -> throw new BadRequest("ifAbsent '" + text + "' is neither true nor false");
+        };
+    }
+
+    private static long number(String name, String text, long most) {
+        try {
+            long number = Long.parseLong(text);
+            if (number >= 0 && number <= most) {
+                return number;
+            }
+        } catch (NumberFormatException e) {
+            // Told below.
+        }
+        throw new BadRequest(name + " '" + text + "' is not a whole number from 0 to " + most);
+    }
+}

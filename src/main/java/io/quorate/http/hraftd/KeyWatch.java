@@ -1,0 +1,142 @@
+package io.quorate.http.hraftd;
+
+import akka.http.javadsl.model.HttpHeader;
+import akka.http.javadsl.model.HttpRequest;
+import akka.http.javadsl.model.HttpResponse;
+import akka.util.ByteString;
+import io.quorate.api.HraftdJson;
+import io.quorate.api.Json;
+import io.quorate.http.EventBuffers;
+import io.quorate.log.LogUnavailable;
+import io.quorate.log.ReplicatedLog;
+import io.quorate.statemachine.KeyValues;
+import io.quorate.statemachine.KeyWrite;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.Executor;
+
+/**
+ * Writes of keys as server-sent events, in order and without a gap: each event carries its revision as its id, and a
+ * client that comes back with the last one it saw is told what happened meanwhile. Where that is too long ago, it is
+ * told {@code reset}: read all keys anew. {@link EventBuffers} drops a client that does not keep up.
+ */
+final class KeyWatch {
+
+    /** Above the history of recent writes, so that a returning client can catch up on all of it. */
+    private static final int BUFFER_BYTES = 16 * 1024 * 1024;
+
+    private static final int MOST_WATCHERS = 1_000;
+    private static final int SILENT_REVISIONS = 500;
+
+    private static final ByteString BEAT = ByteString.fromString(": still here\n\n");
+
+    private final ReplicatedLog log;
+    private final EventBuffers buffers;
+    private final Map<EventBuffers.Client, Watcher> watchers = new ConcurrentHashMap<>();
+
+    private record EventKey(long revision, String key, boolean isPut, boolean hasId) {}
+
+    KeyWatch(ReplicatedLog log, Executor threads) {
+        this.buffers = new EventBuffers(BUFFER_BYTES, threads);
+        this.log = log;
+        // For as long as the node runs.
+        log.onApplied(state -> {
+            if (!watchers.isEmpty()) {
+                KeyValues now = state.keyValues();
+                watchers.values().forEach(watcher -> watcher.tell(now));
+            }
+        });
+    }
+
+    HttpResponse open(HttpRequest request) {
+        if (buffers.connections() >= MOST_WATCHERS) {
+            throw new LogUnavailable(MOST_WATCHERS + " clients watch keys already; close some");
+        }
+        KeyQuery query = KeyQuery.of(request);
+        long from = request.getHeader("Last-Event-ID")
+                .map(HttpHeader::value)
+                .flatMap(KeyWatch::number)
+                .or(query::from)
+                .orElseGet(() -> log.state().keyValues().revision());
+        String prefix = query.get("prefix").orElse("");
+        return buffers.open(
+                ByteString.fromString("retry: 1000\nevent: hello\nid: " + from + "\ndata: {}\n\n"),
+                () -> BEAT,
+                client -> start(new Watcher(client, prefix, from)),
+                watchers::remove);
+    }
+
+    private static Optional<Long> number(String text) {
+        try {
+            return Optional.of(Long.parseLong(text.strip()));
+        } catch (NumberFormatException e) {
+            return Optional.empty();
+        }
+    }
+
+    private void start(Watcher watcher) {
+        watchers.put(watcher.client, watcher);
+        watcher.tell(log.state().keyValues());
+    }
+
+    /** One client; told by one thread at a time. */
+    private static final class Watcher {
+        private final EventBuffers.Client client;
+        private final String prefix;
+        private long told;
+        private long idTold;
+
+        Watcher(EventBuffers.Client client, String prefix, long from) {
+            this.client = client;
+            this.prefix = prefix;
+            this.told = from;
+            this.idTold = from;
+        }
+
+        synchronized void tell(KeyValues now) {
+            if (now.revision() <= told) {
+                return;
+            }
+            Optional<List<KeyWrite>> missed = now.since(told);
+            told = now.revision();
+            if (missed.isEmpty()) {
+                client.offer("event: reset\ndata: {}\n\n");
+                client.close();
+                return;
+            }
+            List<KeyWrite> wanted = missed.get().stream()
+                    .filter(write -> write.key().startsWith(prefix))
+                    .toList();
+            for (int i = 0; i < wanted.size(); i++) {
+                boolean isLastOfItsRevision = i + 1 == wanted.size()
+                        || wanted.get(i + 1).revision() != wanted.get(i).revision();
+                if (!offer(wanted.get(i), isLastOfItsRevision)) {
+                    return;
+                }
+                idTold = isLastOfItsRevision ? wanted.get(i).revision() : idTold;
+            }
+            if (told - idTold > SILENT_REVISIONS) {
+                // What it watches did not change for long: it must not come back with an id that is forgotten by then.
+                idTold = client.offer("id: " + told + "\n\n") ? told : idTold;
+            }
+        }
+
+        /** False when it left, or does not keep up: then it comes back with the last id it saw. */
+        private boolean offer(KeyWrite write, boolean hasId) {
+            return client.offer(
+                    new EventKey(write.revision(), write.key(), write.value().isPresent(), hasId),
+                    write.key().length() + write.value().orElse("").length(),
+                    () -> event(write, hasId));
+        }
+
+        /** An id means that the whole revision was told. */
+        private static ByteString event(KeyWrite write, boolean hasId) {
+            return ByteString.fromString("event: " + (write.value().isPresent() ? "put" : "delete")
+                            + (hasId ? "\nid: " + write.revision() : "") + "\ndata: ")
+                    .concat(ByteString.fromArray(Json.bytes(HraftdJson.write(write))))
+                    .concat(ByteString.fromString("\n\n"));
+        }
+    }
+}

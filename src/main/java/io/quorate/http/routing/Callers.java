@@ -1,0 +1,87 @@
+package io.quorate.http.routing;
+
+import akka.http.javadsl.model.AttributeKeys;
+import akka.http.javadsl.model.HttpHeader;
+import akka.http.javadsl.model.HttpRequest;
+import akka.http.javadsl.model.RemoteAddress;
+import io.quorate.http.Caller;
+import io.quorate.log.GroupStatus.MemberStatus;
+import io.quorate.service.Members;
+import io.quorate.service.port.LocalMember;
+import java.net.InetAddress;
+import java.net.UnknownHostException;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.Executor;
+import java.util.concurrent.TimeUnit;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+
+/** Names the origin of a request for the audit. The address of the connection is always part of it. */
+public final class Callers {
+
+    private static final Pattern IP_ADDRESS =
+            Pattern.compile("[0-9.]{7,15}|[0-9a-f]{0,4}:[0-9a-f:.]{1,40}(%[\\w.-]{1,16})?");
+    private static final long LOOKUP_SECONDS = 2;
+
+    private final Optional<LocalMember> seat;
+    private final Executor blocking;
+
+    Callers(Optional<LocalMember> seat, Executor blocking) {
+        this.seat = seat;
+        this.blocking = blocking;
+    }
+
+    /** For requests that nodes never forward: the user, the address, or {@code user@address}. */
+    public static String direct(HttpRequest request, Caller caller) {
+        return named(caller, remote(request).map(InetAddress::getHostAddress).orElse(""));
+    }
+
+    /** As {@link #direct}, or {@code user@client via peer} if the connection is from the member that the request names. */
+    CompletionStage<String> of(HttpRequest request, Caller caller) {
+        String direct = direct(request, caller);
+        Optional<MemberStatus> peer = request.getHeader(LeaderProxy.PASSED_ON).flatMap(header -> peer(header.value()));
+        String chain = request.getHeader(LeaderProxy.FORWARDED_FOR)
+                .map(HttpHeader::value)
+                .orElse("");
+        String client = chain.substring(chain.lastIndexOf(',') + 1).strip();
+        Optional<InetAddress> remote =
+                remote(request).filter(address -> !address.getHostAddress().equals(client));
+        if (peer.isEmpty() || remote.isEmpty() || !IP_ADDRESS.matcher(client).matches()) {
+            return CompletableFuture.completedFuture(direct);
+        }
+        String forwarded = named(caller, client) + " via " + remote.get().getHostAddress();
+        return CompletableFuture.supplyAsync(() -> isAt(peer.get(), remote.get()) ? forwarded : direct, blocking)
+                .completeOnTimeout(direct, LOOKUP_SECONDS, TimeUnit.SECONDS);
+    }
+
+    private Optional<MemberStatus> peer(String id) {
+        return seat.map(own -> own.group().status())
+                .filter(status -> !status.self().equals(id))
+                .flatMap(status -> Members.byId(status, id));
+    }
+
+    private static boolean isAt(MemberStatus member, InetAddress remote) {
+        return Stream.concat(Stream.of(member.address()), member.httpUri().stream())
+                .map(address -> address.replaceAll("^https?://|(:\\d+)?/?$", ""))
+                .anyMatch(host -> resolvesTo(host, remote));
+    }
+
+    private static boolean resolvesTo(String host, InetAddress remote) {
+        try {
+            return List.of(InetAddress.getAllByName(host)).contains(remote);
+        } catch (UnknownHostException e) {
+            return false;
+        }
+    }
+
+    private static String named(Caller caller, String address) {
+        return caller.user().isEmpty() || address.isEmpty() ? caller.user() + address : caller.user() + "@" + address;
+    }
+
+    private static Optional<InetAddress> remote(HttpRequest request) {
+        return request.getAttribute(AttributeKeys.remoteAddress).flatMap(RemoteAddress::getAddress);
+    }
+}

@@ -1,0 +1,96 @@
+package io.quorate.http.server;
+
+import akka.actor.typed.ActorSystem;
+import io.quorate.http.Settings;
+import io.quorate.http.auth.AccessTokens;
+import io.quorate.http.routing.EndpointTable;
+import io.quorate.http.v1.Lookup;
+import io.quorate.http.v1.Proposals;
+import io.quorate.http.v1.Rendering;
+import io.quorate.http.v1.admin.AgentRoutes;
+import io.quorate.http.v1.admin.AuditLogRoutes;
+import io.quorate.http.v1.admin.HealthRoutes;
+import io.quorate.http.v1.admin.MetricsRoutes;
+import io.quorate.http.v1.admin.RaftRoutes;
+import io.quorate.http.v1.admin.TokenRoutes;
+import io.quorate.http.v1.operations.CompatibilityRoutes;
+import io.quorate.http.v1.operations.GtidRoutes;
+import io.quorate.http.v1.operations.InstanceQueryRoutes;
+import io.quorate.http.v1.operations.LogRoutes;
+import io.quorate.http.v1.operations.OperationEndpoints;
+import io.quorate.http.v1.operations.RelocationRoutes;
+import io.quorate.http.v1.operations.ReplicationRoutes;
+import io.quorate.http.v1.operations.ServerSettingRoutes;
+import io.quorate.http.v1.recovery.AcknowledgeRoutes;
+import io.quorate.http.v1.recovery.AnalysisRoutes;
+import io.quorate.http.v1.recovery.AuditRoutes;
+import io.quorate.http.v1.recovery.FenceRoutes;
+import io.quorate.http.v1.recovery.RecoveryRoutes;
+import io.quorate.http.v1.recovery.TakeoverRoutes;
+import io.quorate.http.v1.topology.AttributeRoutes;
+import io.quorate.http.v1.topology.BulkRoutes;
+import io.quorate.http.v1.topology.ClusterRoutes;
+import io.quorate.http.v1.topology.DiscoveryRoutes;
+import io.quorate.http.v1.topology.DowntimeRoutes;
+import io.quorate.http.v1.topology.HistoryRoutes;
+import io.quorate.http.v1.topology.InstanceRoutes;
+import io.quorate.http.v1.topology.NameRoutes;
+import io.quorate.http.v1.topology.PoolRoutes;
+import io.quorate.http.v1.topology.PublicationRoutes;
+import io.quorate.http.v1.topology.TagRoutes;
+import io.quorate.http.v2.EndpointAdapter;
+import io.quorate.http.v2.live.FleetRoutes;
+import io.quorate.http.v2.live.MembershipRoutes;
+import io.quorate.http.v2.resources.Resources;
+import io.quorate.service.port.Ports;
+
+/** All endpoints under {@code /api/}, area by area. */
+public final class ApiRoutes {
+
+    private ApiRoutes() {}
+
+    public static EndpointTable table(ActorSystem<?> system, Ports ports, Settings settings, SharedResources lasting) {
+        Lookup lookup = new Lookup(ports, settings);
+        Rendering rendering = new Rendering(settings, ports.clock());
+        Proposals proposals = new Proposals(ports.log());
+        EndpointTable table = new EndpointTable();
+        new DiscoveryRoutes(ports, lookup, rendering, proposals, settings).addTo(table);
+        new InstanceRoutes(lookup, rendering, settings).addTo(table);
+        new ClusterRoutes(lookup, rendering, proposals, settings).addTo(table);
+        new AnalysisRoutes(ports, lookup, rendering).addTo(table);
+        new DowntimeRoutes(ports, lookup, proposals).addTo(table);
+        new FenceRoutes(ports, lookup, proposals).addTo(table);
+        new TagRoutes(ports, lookup, proposals).addTo(table);
+        new NameRoutes(ports, lookup, proposals).addTo(table);
+        OperationEndpoints operations = new OperationEndpoints(table, ports, lookup, rendering);
+        new RelocationRoutes(operations).add();
+        new ReplicationRoutes(operations, ports).add(table);
+        new GtidRoutes(operations, ports).add(table);
+        new LogRoutes(operations, ports).addTo(table);
+        new ServerSettingRoutes(operations).add();
+        new CompatibilityRoutes(operations, ports, lookup).add();
+        new RecoveryRoutes(ports, lookup, proposals, settings).addTo(table);
+        new TakeoverRoutes(ports, lookup, settings).addTo(table);
+        new AcknowledgeRoutes(ports, lookup, proposals).addTo(table);
+        new AuditRoutes(ports, lookup, settings).addTo(table);
+        new PoolRoutes(ports, lookup, rendering, proposals, settings).addTo(table);
+        new BulkRoutes(ports, lookup, settings).addTo(table);
+        new AttributeRoutes(ports, lookup, proposals).addTo(table);
+        new PublicationRoutes(ports, lookup, proposals, settings).addTo(table);
+        new HistoryRoutes(lookup, proposals).addTo(table);
+        new InstanceQueryRoutes(ports, lookup, settings).addTo(table);
+        new TokenRoutes(new AccessTokens(ports, settings), proposals).addTo(table);
+        AgentRoutes.addTo(table);
+        new AuditLogRoutes(ports, lookup).addTo(table);
+        new HealthRoutes(ports).addTo(table);
+        new RaftRoutes(ports.seat()).addTo(table);
+        ports.seat()
+                .flatMap(seat -> lasting.leading().map(since -> new MembershipRoutes(seat, since, system)))
+                .ifPresent(routes -> routes.addTo(table));
+        new MetricsRoutes(ports, lookup).addTo(table);
+        new FleetRoutes(ports, lookup, rendering, settings).addTo(table);
+        lasting.events().addTo(table);
+        new EndpointAdapter(system).addTo(table, Resources.endpoints(ports, settings));
+        return table;
+    }
+}

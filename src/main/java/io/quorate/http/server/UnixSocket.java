@@ -1,0 +1,187 @@
+package io.quorate.http.server;
+
+import akka.NotUsed;
+import akka.actor.ActorSystem;
+import akka.http.javadsl.Http;
+import akka.http.javadsl.model.HttpRequest;
+import akka.http.javadsl.model.HttpResponse;
+import akka.http.javadsl.settings.ServerSettings;
+import akka.stream.ActorAttributes;
+import akka.stream.Attributes;
+import akka.stream.Materializer;
+import akka.stream.TLSProtocol;
+import akka.stream.javadsl.BidiFlow;
+import akka.stream.javadsl.Flow;
+import akka.stream.javadsl.Sink;
+import akka.stream.javadsl.Source;
+import akka.stream.javadsl.StreamConverters;
+import akka.stream.javadsl.TLSPlacebo;
+import akka.util.ByteString;
+import java.io.IOException;
+import java.net.StandardProtocolFamily;
+import java.net.UnixDomainSocketAddress;
+import java.nio.channels.ClosedChannelException;
+import java.nio.channels.ServerSocketChannel;
+import java.nio.channels.SocketChannel;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.Semaphore;
+import java.util.function.Function;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * HTTP on a Unix socket, which Akka's own listener does not know: one thread accepts, and each connection's bytes go
+ * through Akka's HTTP layer. Each connection takes two threads of its dispatcher while it is open, so that their number
+ * is limited; who comes then waits to be accepted.
+ */
+final class UnixSocket implements AutoCloseable {
+
+    private static final Logger LOG = LoggerFactory.getLogger(UnixSocket.class);
+    private static final String DISPATCHER = "quorate.unix-socket";
+
+    /** The dispatcher has two threads for each. */
+    static final int MOST_CONNECTIONS = 128;
+
+    private final Path path;
+    private final ServerSocketChannel server;
+    private final Semaphore free = new Semaphore(MOST_CONNECTIONS);
+    private final Set<SocketChannel> open = ConcurrentHashMap.newKeySet();
+    private final Materializer materializer;
+    private final Function<SocketChannel, Flow<ByteString, ByteString, NotUsed>> http;
+
+    private UnixSocket(
+            Path path,
+            ServerSocketChannel server,
+            Materializer materializer,
+            Function<SocketChannel, Flow<ByteString, ByteString, NotUsed>> http) {
+        this.path = path;
+        this.server = server;
+        this.materializer = materializer;
+        this.http = http;
+    }
+
+    /**
+     * Binds and begins to accept. A socket that a killed node left is replaced; one that somebody listens at is not.
+     *
+     * @throws IOException with a sentence when that is not possible
+     */
+    static UnixSocket bind(
+            Path path,
+            ActorSystem system,
+            Materializer materializer,
+            ServerSettings settings,
+            Duration longestSilence,
+            Function<HttpRequest, CompletionStage<HttpResponse>> handler)
+            throws IOException {
+        removeLeftover(path);
+        ServerSocketChannel server = ServerSocketChannel.open(StandardProtocolFamily.UNIX);
+        try {
+            server.bind(UnixDomainSocketAddress.of(path));
+        } catch (IOException e) {
+            server.close();
+            throw new IOException("cannot make the socket " + path + ": " + e.getMessage(), e);
+        }
+        UnixSocket bound =
+                new UnixSocket(path, server, materializer, channel -> flow(system, settings, longestSilence, handler));
+        Thread thread = new Thread(bound::accept, "unix-socket");
+        thread.setDaemon(true);
+        thread.start();
+        return bound;
+    }
+
+    private static Flow<ByteString, ByteString, NotUsed> flow(
+            ActorSystem system,
+            ServerSettings settings,
+            Duration longestSilence,
+            Function<HttpRequest, CompletionStage<HttpResponse>> handler) {
+        return Http.get(system)
+                .serverLayer(settings, Optional.empty(), system.log())
+                .atop(BidiFlow.fromFlows(
+                        Flow.of(TLSProtocol.SslTlsOutbound.class),
+                        Flow.of(TLSProtocol.SessionBytes.class).<TLSProtocol.SslTlsInbound>map(bytes -> bytes)))
+                .atop(TLSPlacebo.getInstance())
+                .reversed()
+                .join(Flow.of(HttpRequest.class).mapAsync(1, handler::apply))
+                .idleTimeout(longestSilence);
+    }
+
+    private static void removeLeftover(Path path) throws IOException {
+        if (!Files.exists(path)) {
+            return;
+        }
+        try (SocketChannel probe = SocketChannel.open(UnixDomainSocketAddress.of(path))) {
+            throw new IllegalStateException("somebody listens at the socket " + path + " already");
+        } catch (IOException nobodyListens) {
+            boolean isSocket = Files.readAttributes(path, "unix:mode").get("mode") instanceof Integer mode
+                    && (mode & 0170000) == 0140000;
+            if (!isSocket) {
+                throw new IOException(path + " exists and is no socket", nobodyListens);
+            }
+            Files.delete(path);
+        }
+    }
+
+    private void accept() {
+        try {
+            while (server.isOpen()) {
+                free.acquire();
+                serve(server.accept());
+            }
+        } catch (ClosedChannelException e) {
+            LOG.debug("socket closed [path={}]", path);
+        } catch (IOException e) {
+            LOG.error("no more connections are accepted [path={}]: {}", path, e.getMessage());
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+        }
+    }
+
+    private void serve(SocketChannel channel) {
+        open.add(channel);
+        Attributes blocking = ActorAttributes.dispatcher(DISPATCHER);
+        Source<ByteString, ?> in = StreamConverters.fromInputStream(() -> SocketChannelStreams.input(channel))
+                .withAttributes(blocking);
+        Sink<ByteString, CompletionStage<akka.stream.IOResult>> out = StreamConverters.fromOutputStream(
+                        () -> SocketChannelStreams.output(channel), true)
+                .withAttributes(blocking);
+        in.via(http.apply(channel)).runWith(out, materializer).whenComplete((written, failure) -> closed(channel));
+    }
+
+    private void closed(SocketChannel channel) {
+        try {
+            channel.close();
+        } catch (IOException e) {
+            LOG.debug("closing a connection [path={}]: {}", path, e.getMessage());
+        }
+        if (open.remove(channel)) {
+            free.release();
+        }
+    }
+
+    /** Takes no more connections, and removes the socket. */
+    void stopAccepting() {
+        try {
+            server.close();
+            Files.deleteIfExists(path);
+        } catch (IOException e) {
+            LOG.warn("The socket {} could not be removed: {}", path, e.getMessage());
+        }
+    }
+
+    /** Cuts off whoever is connected. */
+    @Override
+    public void close() {
+        stopAccepting();
+        open.forEach(this::closed);
+    }
+
+    UnixDomainSocketAddress address() {
+        return UnixDomainSocketAddress.of(path);
+    }
+}

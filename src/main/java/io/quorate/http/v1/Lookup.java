@@ -1,0 +1,147 @@
+package io.quorate.http.v1;
+
+import io.quorate.http.ApiRequest;
+import io.quorate.http.BadRequest;
+import io.quorate.http.Settings;
+import io.quorate.model.InstanceKey;
+import io.quorate.readmodel.ClusterView;
+import io.quorate.readmodel.FleetView;
+import io.quorate.readmodel.Hints;
+import io.quorate.service.Failures;
+import io.quorate.service.port.Ports;
+import java.time.Instant;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+
+/** Finds the server or the cluster a request speaks of. */
+public final class Lookup {
+
+    /** RFC 1035, with what people add in front. */
+    private static final int LONGEST_HOST = 255;
+
+    private final Ports ports;
+    private final Settings settings;
+
+    public Lookup(Ports ports, Settings settings) {
+        this.ports = ports;
+        this.settings = settings;
+    }
+
+    public Instant now() {
+        return ports.clock().instant();
+    }
+
+    public FleetView view() {
+        return ports.readModel().view();
+    }
+
+    private FleetView places() {
+        return ports.readModel().places();
+    }
+
+    /** The server named by {@code :host} and {@code :port}; resolved, and completed if it is only part of a name. */
+    public CompletionStage<InstanceKey> key(ApiRequest request) {
+        return key(request, "host", "port").thenApply(key -> {
+            request.isAbout(key);
+            return key;
+        });
+    }
+
+    public CompletionStage<InstanceKey> key(ApiRequest request, String hostName, String portName) {
+        InstanceKey given = literalKey(request, hostName, portName);
+        if (!given.isValid() || places().clusterOf(given).isPresent()) {
+            return CompletableFuture.completedFuture(given);
+        }
+        return ports.hostNames().resolve(given.host()).handle((host, failure) -> {
+            if (failure != null) {
+                throw new BadRequest("Cannot resolve " + given.host() + ": " + Failures.sentence(failure));
+            }
+            return Hints.instance(places(), new InstanceKey(host, given.port()));
+        });
+    }
+
+    /**
+     * The server written as {@code host}, {@code host:port} or {@code [v6]:port}; resolved.
+     *
+     * @param completes whether a part of a name will do if only one known server has it
+     */
+    public CompletionStage<InstanceKey> named(String text, boolean completes) {
+        InstanceKey given = InstanceKey.parse(text, settings.defaultPort())
+                .filter(key -> key.port() <= 65_535)
+                .orElseThrow(() -> new BadRequest("Cannot parse instance: '" + text + "'; expected host or host:port"));
+        requireName(given.host());
+        if (!given.isValid() || places().clusterOf(given).isPresent()) {
+            return CompletableFuture.completedFuture(given);
+        }
+        return ports.hostNames().resolve(given.host()).handle((host, failure) -> {
+            if (failure != null) {
+                throw new BadRequest("Cannot resolve " + given.host() + ": " + Failures.sentence(failure));
+            }
+            InstanceKey resolved = new InstanceKey(host, given.port());
+            return completes ? Hints.instance(places(), resolved) : resolved;
+        });
+    }
+
+    /** The server as written; brackets around an IPv6 address are punctuation. */
+    public InstanceKey literalKey(ApiRequest request, String hostName, String portName) {
+        String host = withoutBrackets(request.path(hostName).strip());
+        String port = request.path(portName).strip();
+        Optional<Long> number = request.asInteger(port).filter(n -> n >= 0 && n <= 65_535);
+        if (number.isEmpty()) {
+            throw new BadRequest("Invalid port: '" + port + "' is not a number between 0 and 65535");
+        }
+        if (host.isEmpty()) {
+            throw new BadRequest("Empty host: expected host/port");
+        }
+        requireName(host);
+        InstanceKey key = new InstanceKey(host, number.get().intValue());
+        if (request.subject().isEmpty()) {
+            request.isAbout(key);
+        }
+        return key;
+    }
+
+    /** What no name service knows need not be kept either. */
+    private static void requireName(String host) {
+        if (host.length() > LONGEST_HOST) {
+            throw new BadRequest("Invalid host: '" + host.substring(0, 40) + "…' has " + host.length()
+                    + " characters, at most " + LONGEST_HOST + " are possible");
+        }
+    }
+
+    private static String withoutBrackets(String host) {
+        return host.startsWith("[") && host.endsWith("]") ? host.substring(1, host.length() - 1) : host;
+    }
+
+    /** The cluster a hint stands for: of {@code :clusterHint}, {@code :clusterName} or {@code :host}/{@code :port}. */
+    public ClusterView cluster(ApiRequest request) {
+        String hint = hint(request);
+        return Hints.cluster(view(), hint, settings.defaultPort())
+                .orElseThrow(() ->
+                        new BadRequest("Unable to determine cluster name: no cluster, alias or known server is called '"
+                                + hint + "'"));
+    }
+
+    public Optional<ClusterView> find(String hint) {
+        return Hints.cluster(view(), hint, settings.defaultPort());
+    }
+
+    /** What the request gives as a hint, as text. */
+    public String hint(ApiRequest request) {
+        for (String name : new String[] {"clusterHint", "clusterName"}) {
+            if (request.has(name)) {
+                return request.path(name).strip();
+            }
+        }
+        return literalKey(request, "host", "port").toString();
+    }
+
+    /** The cluster of exactly that alias. */
+    public ClusterView clusterByAlias(ApiRequest request) {
+        String alias = request.path("clusterAlias").strip();
+        return view().clusterByAlias(alias)
+                .orElseThrow(() ->
+                        new BadRequest("Unable to determine cluster name: no cluster has the alias '" + alias + "'"));
+    }
+}

@@ -1,0 +1,38 @@
+package io.quorate.http.v1.admin;
+
+import io.quorate.http.Answer;
+import io.quorate.http.routing.EndpointTable;
+import java.util.List;
+
+/** Agents and seeds: the paths are known, and what they were for is not offered. */
+public final class AgentRoutes {
+
+    private static final List<String> PATTERNS = List.of(
+            "agents",
+            "agent/:host",
+            "agent-umount/:host",
+            "agent-mount/:host",
+            "agent-create-snapshot/:host",
+            "agent-removelv/:host",
+            "agent-mysql-stop/:host",
+            "agent-mysql-start/:host",
+            "agent-seed/:targetHost/:sourceHost",
+            "agent-active-seeds/:host",
+            "agent-recent-seeds/:host",
+            "agent-seed-details/:seedId",
+            "agent-seed-states/:seedId",
+            "agent-abort-seed/:seedId",
+            "agent-custom-command/:host/:command",
+            "seeds");
+
+    private AgentRoutes() {}
+
+    public static void addTo(EndpointTable table) {
+        PATTERNS.forEach(pattern -> table.readForWriters(pattern, request -> notServed()));
+    }
+
+    private static Answer notServed() {
+        return Answer.error("Agents not served: orchestrator-agent copies data by LVM snapshots and is maintained by"
+                + " nobody; clone servers with the CLONE plugin, XtraBackup or mariabackup instead");
+    }
+}

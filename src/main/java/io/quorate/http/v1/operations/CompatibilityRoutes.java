@@ -1,0 +1,80 @@
+package io.quorate.http.v1.operations;
+
+import io.quorate.api.KeyJson;
+import io.quorate.http.Answer;
+import io.quorate.http.ApiRequest;
+import io.quorate.http.v1.Lookup;
+import io.quorate.model.Instance;
+import io.quorate.model.InstanceKey;
+import io.quorate.model.Member;
+import io.quorate.model.Topology;
+import io.quorate.operations.plan.Checked;
+import io.quorate.operations.plan.Planned.Refusal;
+import io.quorate.operations.plan.Situation;
+import io.quorate.operations.plan.move.Candidates;
+import io.quorate.operations.plan.move.Compatibility;
+import io.quorate.service.port.Ports;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletionStage;
+
+/** Whether one server could replicate from another, and who of many could lead; by what was last seen. */
+public final class CompatibilityRoutes {
+
+    private final OperationEndpoints endpoints;
+    private final Ports ports;
+    private final Lookup lookup;
+
+    public CompatibilityRoutes(OperationEndpoints endpoints, Ports ports, Lookup lookup) {
+        this.endpoints = endpoints;
+        this.ports = ports;
+        this.lookup = lookup;
+    }
+
+    public void add() {
+        endpoints.ask("can-replicate-from/:host/:port/:belowHost/:belowPort", r -> canReplicate(r, false));
+        endpoints.ask("can-replicate-from-gtid/:host/:port/:belowHost/:belowPort", r -> canReplicate(r, true));
+        endpoints.ask("get-candidate-replica/:host/:port", this::candidate);
+        endpoints.ask("get-candidate-slave/:host/:port", this::candidate);
+    }
+
+    private CompletionStage<Answer> canReplicate(ApiRequest request, boolean byGtid) {
+        return endpoints.keys(request).thenApply(keys -> {
+            Situation situation = situation(keys.own(), keys.other());
+            Optional<Refusal> objection = Compatibility.objection(situation, keys.own(), keys.other(), byGtid);
+            return objection
+                    .map(why -> Answer.error(why.sentence()))
+                    .orElseGet(() -> Answer.ok("true", KeyJson.of(keys.other())));
+        });
+    }
+
+    private Situation situation(InstanceKey... keys) {
+        List<Topology> clusters = new ArrayList<>();
+        for (InstanceKey key : keys) {
+            lookup.view().clusterOf(key).map(cluster -> cluster.topology()).ifPresent(clusters::add);
+        }
+        return new Situation(Compatibility.merged(clusters), ports.operations().policy(), lookup.now());
+    }
+
+    private CompletionStage<Answer> candidate(ApiRequest request) {
+        return lookup.key(request).thenApply(key -> {
+            Situation situation = situation(key);
+            Checked<Instance> source = situation.known(key);
+            return source.refusal()
+                    .map(why -> Answer.error(why.sentence()))
+                    .orElseGet(() -> Candidates.of(situation, key)
+                            .best()
+                            .map(best -> Answer.ok("Candidate of " + key + ": " + best.key(), KeyJson.of(best.key())))
+                            .orElseGet(() -> Answer.error("No candidate: " + nobody(situation, key))));
+        });
+    }
+
+    private static String nobody(Situation situation, InstanceKey key) {
+        List<InstanceKey> replicas =
+                situation.replicasOf(key).stream().map(Member::key).toList();
+        return replicas.isEmpty()
+                ? key + " has no replicas"
+                : "none of " + replicas + " answers and can be a source for the others";
+    }
+}

@@ -1,0 +1,127 @@
+package io.quorate.http.v1.recovery;
+
+import io.quorate.api.Json;
+import io.quorate.api.PreviewJson;
+import io.quorate.api.RecoveryJson;
+import io.quorate.http.Answer;
+import io.quorate.http.ApiRequest;
+import io.quorate.http.Settings;
+import io.quorate.http.routing.EndpointTable;
+import io.quorate.http.v1.Lookup;
+import io.quorate.model.InstanceKey;
+import io.quorate.model.RecoveryRecord;
+import io.quorate.readmodel.ClusterView;
+import io.quorate.service.Failures;
+import io.quorate.service.port.Ports;
+import io.quorate.service.port.TakeoverCommands.Asked;
+import io.quorate.service.port.TakeoverCommands.BrokenOff;
+import io.quorate.service.port.TakeoverCommands.Ended;
+import io.quorate.service.port.TakeoverCommands.Forced;
+import io.quorate.service.port.TakeoverCommands.Previewed;
+import io.quorate.service.port.TakeoverCommands.Refused;
+import io.quorate.service.port.TakeoverCommands.Told;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import org.jspecify.annotations.Nullable;
+
+/** Replacing a primary that nobody has found dead: as planned, or by force. Each can be shown first. */
+public final class TakeoverRoutes {
+
+    private static final String BY_HINT = "/:clusterHint";
+    private static final String BY_SERVER = "/:host/:port";
+    private static final String TO = "/:designatedHost/:designatedPort";
+
+    private final Ports ports;
+    private final Lookup lookup;
+    private final Settings settings;
+
+    public TakeoverRoutes(Ports ports, Lookup lookup, Settings settings) {
+        this.ports = ports;
+        this.lookup = lookup;
+        this.settings = settings;
+    }
+
+    public void addTo(EndpointTable table) {
+        for (String cluster : new String[] {BY_HINT, BY_SERVER}) {
+            table.changeOrShow("graceful-master-takeover" + cluster, r -> takeOver(r, false));
+            table.changeOrShow("graceful-master-takeover" + cluster + TO, r -> takeOver(r, false));
+            table.changeOrShow("graceful-master-takeover-auto" + cluster, r -> takeOver(r, true));
+            table.changeOrShow("graceful-master-takeover-auto" + cluster + TO, r -> takeOver(r, true));
+            table.changeOrShow("force-master-failover" + cluster, r -> force(r, "force-master-failover"));
+            table.changeOrShow("force-master-takeover" + cluster + TO, r -> force(r, "force-master-takeover"));
+        }
+    }
+
+    private CompletionStage<Answer> takeOver(ApiRequest request, boolean isAuto) {
+        ClusterView cluster = lookup.cluster(request);
+        return designated(request)
+                .thenCompose(target -> ports.recovery()
+                        .under(request.repeatable("let a replica take over in " + cluster.alias()))
+                        .takeovers()
+                        .takeOver(new Asked(cluster, target, isAuto, isAuto, request.isDryRun(), request.planId())))
+                .handle((told, failure) ->
+                        answer(told, failure, isAuto ? "graceful-master-takeover-auto" : "graceful-master-takeover"));
+    }
+
+    private CompletionStage<Answer> force(ApiRequest request, String command) {
+        ClusterView cluster = lookup.cluster(request);
+        return designated(request)
+                .thenCompose(target -> ports.recovery()
+                        .under(request.repeatable("replace the primary of " + cluster.alias()))
+                        .takeovers()
+                        .force(new Forced(cluster, target, command, request.isDryRun(), request.planId())))
+                .handle((told, failure) -> answer(told, failure, command));
+    }
+
+    private CompletionStage<Optional<InstanceKey>> designated(ApiRequest request) {
+        return request.has("designatedHost")
+                ? lookup.key(request, "designatedHost", "designatedPort").thenApply(Optional::of)
+                : CompletableFuture.completedFuture(Optional.empty());
+    }
+
+    private Answer answer(@Nullable Told told, @Nullable Throwable failure, String command) {
+        if (failure != null) {
+            Failures.passOn(failure);
+            return Answer.error(command + ": " + Failures.sentence(failure));
+        }
+        return answer(Objects.requireNonNull(told), command);
+    }
+
+    Answer answer(Told told, String command) {
+        if (told instanceof Refused refused) {
+            return Answer.error(command + ": " + refused.sentence());
+        }
+        if (told instanceof Previewed previewed) {
+            return Answer.ok(
+                    "Nothing was changed. " + previewed.preview().operation(), PreviewJson.of(previewed.preview()));
+        }
+        if (told instanceof BrokenOff off) {
+            return Answer.error(command + " was broken off: " + off.reason(), recovery(off.uid()));
+        }
+        Ended ended = (Ended) told;
+        RecoveryRecord.Result result = ended.result();
+        String errors = String.join("; ", result.errors());
+        if (!result.isSuccessful() && result.successor().isPresent()) {
+            return Answer.error(
+                    command + ": successor promoted: " + result.successor().get() + "; but: " + errors,
+                    recovery(ended.uid()));
+        }
+        return result.successor()
+                .map(key -> Answer.ok(
+                        command + ": successor promoted: " + key + (errors.isEmpty() ? "" : "; but: " + errors),
+                        recovery(ended.uid())))
+                .orElseGet(() -> Answer.error(command + ": no successor promoted: " + errors, recovery(ended.uid())));
+    }
+
+    private Json.Body recovery(String uid) {
+        RecoveryJson form = AuditRoutes.form(settings, lookup.now());
+        return ports.log()
+                .state()
+                .recoveries()
+                .recovery(uid)
+                .<Json.Body>map(record -> json -> form.write(json, record))
+                .orElseGet(Json::nothing);
+    }
+}

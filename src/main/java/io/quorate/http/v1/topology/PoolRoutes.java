@@ -1,0 +1,177 @@
+package io.quorate.http.v1.topology;
+
+import io.quorate.api.Json;
+import io.quorate.api.SubmissionJson;
+import io.quorate.http.Answer;
+import io.quorate.http.ApiRequest;
+import io.quorate.http.BadRequest;
+import io.quorate.http.Settings;
+import io.quorate.http.routing.EndpointTable;
+import io.quorate.http.v1.Lookup;
+import io.quorate.http.v1.Proposals;
+import io.quorate.http.v1.Rendering;
+import io.quorate.model.Instance;
+import io.quorate.model.InstanceKey;
+import io.quorate.model.Member;
+import io.quorate.readmodel.ClusterView;
+import io.quorate.service.port.Ports;
+import io.quorate.statemachine.RegistrationChange;
+import io.quorate.statemachine.Registrations.Pool;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.Comparator;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.NavigableSet;
+import java.util.Optional;
+import java.util.Set;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.stream.Stream;
+
+/** Servers that scripts name together, such as those behind one load balancer. */
+public final class PoolRoutes {
+
+    /** A longer list is no pool but a mistake, or worse. */
+    private static final int MOST_MEMBERS = 5_000;
+
+    private final Ports ports;
+    private final Lookup lookup;
+    private final Rendering rendering;
+    private final Proposals proposals;
+    private final Settings.Registering settings;
+
+    public PoolRoutes(Ports ports, Lookup lookup, Rendering rendering, Proposals proposals, Settings settings) {
+        this.ports = ports;
+        this.lookup = lookup;
+        this.rendering = rendering;
+        this.proposals = proposals;
+        this.settings = settings.registering();
+    }
+
+    public void addTo(EndpointTable table) {
+        table.change("submit-pool-instances/:pool", this::submit);
+        table.readForWriters("cluster-pool-instances", this::allMembers);
+        for (String pool : List.of("", "/:pool")) {
+            table.readForWriters("cluster-pool-instances/:clusterName" + pool, this::membersByPool);
+            table.readForWriters("heuristic-cluster-pool-instances/:clusterName" + pool, this::instances);
+            table.readForWriters("heuristic-cluster-pool-lag/:clusterName" + pool, this::lag);
+        }
+    }
+
+    private CompletionStage<Answer> submit(ApiRequest request) {
+        String pool = request.path("pool").strip();
+        if (pool.isEmpty()) {
+            throw new BadRequest("Empty pool: expected submit-pool-instances/name?instances=host:port,host");
+        }
+        return members(request.query("instances")).thenCompose(members -> {
+            Instant now = lookup.now();
+            return proposals.propose(
+                    request,
+                    new RegistrationChange.SubmitPool(pool, members, now, now.plus(settings.poolExpiry())),
+                    id -> Answer.ok("Pool " + pool + " has " + members.size() + " instances", Json.string(pool)));
+        });
+    }
+
+    private CompletionStage<NavigableSet<InstanceKey>> members(String list) {
+        List<String> names = Arrays.stream(list.split(",", -1))
+                .map(String::strip)
+                .filter(name -> !name.isEmpty())
+                .toList();
+        if (names.size() > MOST_MEMBERS) {
+            throw new BadRequest("A pool of " + names.size() + " instances; at most " + MOST_MEMBERS + " are taken");
+        }
+        List<CompletableFuture<InstanceKey>> keys = new ArrayList<>();
+        for (String name : names) {
+            keys.add(lookup.named(name, settings.completesPoolMembers()).toCompletableFuture());
+        }
+        return CompletableFuture.allOf(keys.toArray(CompletableFuture[]::new)).thenApply(all -> {
+            NavigableSet<InstanceKey> members = new TreeSet<>();
+            keys.forEach(key -> members.add(key.join()));
+            return members;
+        });
+    }
+
+    private Stream<Map.Entry<String, Pool>> pools(ApiRequest request) {
+        Instant now = lookup.now();
+        Optional<String> wanted =
+                request.has("pool") ? Optional.of(request.path("pool").strip()) : Optional.empty();
+        return ports.log().state().registrations().pools().entrySet().stream()
+                .filter(pool -> now.isBefore(pool.getValue().expiresAt()))
+                .filter(pool -> wanted.map(pool.getKey()::equals).orElse(true));
+    }
+
+    /** Of all pools; what is in no cluster is left out, as it always was. */
+    private Answer allMembers(ApiRequest request) {
+        List<SubmissionJson.PoolMember> members = pools(request)
+                .flatMap(pool -> pool.getValue().members().stream()
+                        .flatMap(key -> lookup.view().clusterOf(key).stream()
+                                .map(cluster -> new SubmissionJson.PoolMember(
+                                        cluster.name(), cluster.alias(), pool.getKey(), key))))
+                .sorted(Comparator.comparing(SubmissionJson.PoolMember::cluster))
+                .toList();
+        return Answer.bare(Json.array(members, SubmissionJson::member));
+    }
+
+    /** By the cluster's exact name; an unknown one has no members in any pool. */
+    private Answer membersByPool(ApiRequest request) {
+        Optional<ClusterView> cluster =
+                lookup.view().cluster(request.path("clusterName").strip());
+        SortedMap<String, List<InstanceKey>> found = new TreeMap<>();
+        pools(request).forEach(pool -> {
+            List<InstanceKey> members = pool.getValue().members().stream()
+                    .filter(key -> cluster.flatMap(c -> c.member(key)).isPresent())
+                    .toList();
+            if (!members.isEmpty()) {
+                found.put(pool.getKey(), members);
+            }
+        });
+        return Answer.ok("Pool instances of cluster " + request.path("clusterName"), SubmissionJson.pools(found));
+    }
+
+    private List<Member> usable(ApiRequest request, ClusterView cluster) {
+        Set<InstanceKey> pooled = new HashSet<>();
+        pools(request).forEach(pool -> pooled.addAll(pool.getValue().members()));
+        return cluster.topology().members().stream()
+                .filter(member -> pooled.contains(member.key()))
+                .filter(Member::isLastCheckValid)
+                .filter(member ->
+                        member.instance().map(i -> !i.isBinlogServer()).orElse(false))
+                .toList();
+    }
+
+    private Answer instances(ApiRequest request) {
+        ClusterView cluster = lookup.cluster(request);
+        List<Rendering.Shown> shown = usable(request, cluster).stream()
+                .map(member -> new Rendering.Shown(cluster, member))
+                .toList();
+        return Answer.ok("Heuristic pool instances of cluster " + cluster.name(), Json.array(shown, rendering.shown()));
+    }
+
+    /** A primary lags behind nobody; a replica that does not tell is left out, unless none tells. */
+    private Answer lag(ApiRequest request) {
+        ClusterView cluster = lookup.cluster(request);
+        List<Duration> lags = usable(request, cluster).stream()
+                .flatMap(member -> lag(member).stream())
+                .toList();
+        long most = lags.stream()
+                .mapToLong(Duration::toSeconds)
+                .max()
+                .orElseThrow(() -> new BadRequest("No instances of a pool in cluster " + cluster.name()
+                        + (request.has("pool") ? " and pool " + request.path("pool") : "")
+                        + " whose lag is known"));
+        return Answer.ok("Heuristic pool lag of cluster " + cluster.name() + ": " + most + "s", Json.number(most));
+    }
+
+    private static Optional<Duration> lag(Member member) {
+        return member.instance().filter(Instance::isReplica).isPresent()
+                ? member.lag().fold(Optional::of, Optional::empty)
+                : Optional.of(Duration.ZERO);
+    }
+}

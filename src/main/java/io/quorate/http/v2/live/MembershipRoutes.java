@@ -1,0 +1,201 @@
+package io.quorate.http.v2.live;
+
+import akka.actor.typed.ActorSystem;
+import akka.http.javadsl.model.HttpMethod;
+import akka.http.javadsl.model.HttpMethods;
+import com.fasterxml.jackson.core.JsonFactory;
+import com.fasterxml.jackson.core.JsonParser;
+import com.fasterxml.jackson.core.JsonToken;
+import io.quorate.api.GroupJson;
+import io.quorate.api.v2.NodeGroupDocument.GroupChanged;
+import io.quorate.api.v2.ProblemCode;
+import io.quorate.api.v2.Wire;
+import io.quorate.http.Answer;
+import io.quorate.http.ApiRequest;
+import io.quorate.http.BadRequest;
+import io.quorate.http.Bodies;
+import io.quorate.http.Rejected;
+import io.quorate.http.routing.EndpointTable;
+import io.quorate.http.routing.EndpointTable.Place;
+import io.quorate.log.Group;
+import io.quorate.log.GroupStatus.MemberStatus;
+import io.quorate.service.Failures;
+import io.quorate.service.LeadingSince;
+import io.quorate.service.Members;
+import io.quorate.service.port.LocalMember;
+import java.io.IOException;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.function.Function;
+
+/** The group in our own terms, for {@code bin/quorate raft} and scripts. Any node can be asked. */
+public final class MembershipRoutes {
+
+    private static final int LONGEST_BODY = 16 * 1024;
+    private static final JsonFactory JSON = JsonFactory.builder()
+            .disable(JsonFactory.Feature.CANONICALIZE_FIELD_NAMES)
+            .disable(JsonFactory.Feature.INTERN_FIELD_NAMES)
+            .build();
+
+    private final LocalMember seat;
+    private final LeadingSince leading;
+    private final ActorSystem<?> system;
+
+    public MembershipRoutes(LocalMember seat, LeadingSince leading, ActorSystem<?> system) {
+        this.seat = seat;
+        this.leading = leading;
+        this.system = system;
+    }
+
+    public void addTo(EndpointTable table) {
+        Group group = seat.group();
+        table.described(
+                HttpMethods.GET,
+                "v2/raft",
+                EndpointTable.Effect.READS,
+                Place.HERE,
+                r -> CompletableFuture.completedFuture(
+                        Answer.bare(GroupJson.full(group.status(), seat.bind(), seat.advertise(), leading.since()))));
+        change(table, HttpMethods.POST, "v2/raft/members", this::add);
+        change(table, HttpMethods.DELETE, "v2/raft/members/:id", r -> changed(member(r), group::remove, "removed"));
+        change(
+                table,
+                HttpMethods.POST,
+                "v2/raft/members/:id/promote",
+                r -> changed(member(r), group::promote, "made a voter"));
+        change(table, HttpMethods.POST, "v2/raft/members/:id/priority/:priority", r -> {
+            int priority = priority(r);
+            return changed(member(r), id -> group.prefer(id, priority), "given priority " + priority);
+        });
+        change(table, HttpMethods.POST, "v2/raft/transfer", r -> transfer(Optional.empty()));
+        change(table, HttpMethods.POST, "v2/raft/transfer/:id", r -> transfer(Optional.of(member(r))));
+        change(
+                table,
+                HttpMethods.POST,
+                "v2/raft/snapshot",
+                r -> group.snapshot()
+                        .thenApply(index ->
+                                said("Snapshot taken at index " + index, Optional.empty(), Optional.of(index))));
+    }
+
+    private void change(EndpointTable table, HttpMethod method, String pattern, EndpointTable.Ask handler) {
+        table.described(method, pattern, EndpointTable.Effect.CHANGES, Place.HERE, request -> {
+            refuseParameters(request);
+            return handler.answer(request);
+        });
+    }
+
+    /** Whoever asks for a rehearsal ({@code dryRun}) must not be given the performance. */
+    private void refuseParameters(ApiRequest request) {
+        request.http()
+                .getUri()
+                .rawQueryString()
+                .filter(query -> !query.isEmpty())
+                .ifPresent(query -> {
+                    Bodies.discard(request.http(), system);
+                    throw new Rejected(
+                            ProblemCode.INVALID_PARAMETER,
+                            "changes of the group take no parameters, nor can they be shown beforehand; there is '"
+                                    + query + "', and nothing was done");
+                });
+    }
+
+    private static Answer said(String message, Optional<String> member, Optional<Long> index) {
+        return Answer.json(Wire.bytes(new GroupChanged(message, member, index)), message);
+    }
+
+    private static int priority(ApiRequest request) {
+        long priority = request.integer("priority");
+        if (priority < 0 || priority > 100) {
+            throw new BadRequest("Invalid priority: '" + priority + "' is not between 0 and 100");
+        }
+        return (int) priority;
+    }
+
+    private CompletionStage<Answer> transfer(Optional<String> to) {
+        return decided(
+                seat.group().transfer(to).thenApply(id -> said("Leader is " + id, Optional.of(id), Optional.empty())));
+    }
+
+    /** The id of the member that is meant: by its id, or its address, with or without the usual port. */
+    private String member(ApiRequest request) {
+        String given = request.path("id");
+        return Members.named(seat.group().status(), given, seat.defaultPort())
+                .map(MemberStatus::id)
+                .orElse(given);
+    }
+
+    private static CompletionStage<Answer> changed(
+            String id, Function<String, CompletionStage<Void>> change, String what) {
+        return decided(change.apply(id)
+                .thenApply(done -> said("Member " + id + " " + what, Optional.of(id), Optional.empty())));
+    }
+
+    /** The group says no to what its present members do not allow. */
+    private static <T> CompletionStage<T> decided(CompletionStage<T> answer) {
+        return answer.exceptionallyCompose(thrown -> {
+            Throwable failure = Failures.cause(thrown);
+            return CompletableFuture.failedFuture(
+                    failure instanceof IllegalArgumentException
+                            ? new Rejected(ProblemCode.REFUSED_BY_STATE, Failures.sentence(failure))
+                            : failure);
+        });
+    }
+
+    /** What makes no sense to the group is the caller's mistake. */
+    public static <T> CompletionStage<T> refusable(CompletionStage<T> answer) {
+        return answer.exceptionally(thrown -> {
+            Throwable failure = Failures.cause(thrown);
+            if (failure instanceof IllegalArgumentException) {
+                throw new BadRequest(Failures.sentence(failure));
+            }
+            throw failure instanceof RuntimeException known ? known : new IllegalStateException(failure);
+        });
+    }
+
+    private CompletionStage<Answer> add(ApiRequest request) {
+        return Bodies.read(request.http(), LONGEST_BODY, system).thenCompose(body -> {
+            Map<String, String> given = strings(body.toArray());
+            String address = Members.withPort(required(given, "address"), seat.defaultPort());
+            String id = given.getOrDefault("id", address);
+            given.remove("id");
+            given.remove("address");
+            return decided(seat.group()
+                    .add(id, address, given)
+                    .thenApply(
+                            done -> said("Member " + id + " added as a learner", Optional.of(id), Optional.empty())));
+        });
+    }
+
+    private static String required(Map<String, String> given, String name) {
+        String value = given.getOrDefault(name, "").strip();
+        if (value.isEmpty()) {
+            throw new BadRequest("The body has no '" + name
+                    + "'; expected {\"address\": \"host:port\", \"id\": …, \"httpUri\": …, \"dataCenter\": …}");
+        }
+        return value;
+    }
+
+    /** An object whose values are texts. */
+    public static Map<String, String> strings(byte[] body) {
+        try (JsonParser in = JSON.createParser(body)) {
+            if (in.nextToken() != JsonToken.START_OBJECT) {
+                throw new BadRequest("The body is not a JSON object");
+            }
+            Map<String, String> strings = new HashMap<>();
+            while (in.nextToken() == JsonToken.FIELD_NAME) {
+                String name = in.currentName();
+                if (in.nextToken() != JsonToken.VALUE_STRING) {
+                    throw new BadRequest("The value of '" + name + "' is not a text");
+                }
+                strings.put(name, in.getText());
+            }
+            return strings;
+        } catch (IOException e) {
+            throw new BadRequest("The body is not JSON");
+        }
+    }
+}

@@ -1,0 +1,47 @@
+package io.quorate.http.v2.resources;
+
+import io.quorate.api.v2.AuditDocument;
+import io.quorate.http.v2.Call;
+import io.quorate.http.v2.Endpoint;
+import io.quorate.http.v2.Finding;
+import io.quorate.http.v2.Paging;
+import io.quorate.http.v2.Query;
+import io.quorate.http.v2.Reply;
+import io.quorate.log.ReplicatedLog;
+import io.quorate.model.AuditRecord;
+import io.quorate.model.InstanceKey;
+import java.util.List;
+import java.util.Optional;
+
+/** Who changed what. */
+final class AuditResource {
+
+    private static final Query INSTANCE = Query.text("instance", "Only what was about that server.");
+    private static final Query TYPE = Query.text("type", "Only changes of that kind.");
+
+    private final Finding finding;
+    private final ReplicatedLog log;
+
+    AuditResource(Finding finding, ReplicatedLog log) {
+        this.finding = finding;
+        this.log = log;
+    }
+
+    List<Endpoint> endpoints() {
+        return List.of(Endpoint.get("audit", "Who changed what, newest first")
+                .takes(INSTANCE, TYPE)
+                .answersPage(AuditDocument.class)
+                .by(this::audit));
+    }
+
+    private Reply audit(Call call) {
+        Optional<InstanceKey> instance =
+                call.query(INSTANCE.name()).map(text -> finding.literal(INSTANCE.name(), text));
+        Optional<String> type = call.query(TYPE.name());
+        List<AuditRecord> found = log.state().audits().records().stream()
+                .filter(record -> instance.isEmpty() || record.key().equals(instance))
+                .filter(record -> type.isEmpty() || record.type().equals(type.get()))
+                .toList();
+        return Paging.newestFirst(call, found, AuditRecord::id, AuditDocument::of);
+    }
+}

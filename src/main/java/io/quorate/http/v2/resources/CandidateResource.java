@@ -1,0 +1,155 @@
+package io.quorate.http.v2.resources;
+
+import static io.quorate.api.v2.ProblemCode.REFUSED;
+import static io.quorate.api.v2.ProblemCode.UNKNOWN_CLUSTER;
+import static io.quorate.api.v2.ProblemCode.UNKNOWN_INSTANCE;
+import static io.quorate.api.v2.ProblemCode.UNRESOLVABLE_NAME;
+
+import io.quorate.api.v2.InstanceDocument;
+import io.quorate.api.v2.OperationDocument.Left;
+import io.quorate.api.v2.SettingRequests.AdvertisedHostDocument;
+import io.quorate.api.v2.SettingRequests.CandidateDocument;
+import io.quorate.api.v2.SubmissionDocuments.BestCandidate;
+import io.quorate.api.v2.SubmissionDocuments.ExecutedPosition;
+import io.quorate.http.Rejected;
+import io.quorate.http.Settings;
+import io.quorate.http.v2.Call;
+import io.quorate.http.v2.Endpoint;
+import io.quorate.http.v2.Finding;
+import io.quorate.http.v2.Paging;
+import io.quorate.http.v2.Query;
+import io.quorate.http.v2.Reply;
+import io.quorate.model.BinlogCoordinates;
+import io.quorate.model.InstanceKey;
+import io.quorate.model.Member;
+import io.quorate.operations.plan.Situation;
+import io.quorate.operations.plan.move.Candidates;
+import io.quorate.operations.plan.move.Compatibility;
+import io.quorate.readmodel.ClusterView;
+import io.quorate.readmodel.ControlReplicas;
+import io.quorate.service.port.Ports;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.List;
+import java.util.concurrent.CompletionStage;
+import java.util.stream.Collectors;
+
+/** Which servers are fit for something, what was registered of all of them, and how far one has got. */
+final class CandidateResource {
+
+    private static final Query PURPOSE = Query.word(
+            "purpose",
+            "lag (the default): replicas that show how an online schema change weighs; rows: replicas that a tool for"
+                    + " such changes can read rows from.",
+            "lag",
+            "rows");
+    private static final Query FILE = Query.text("file", "A file of its source's binary log.");
+    private static final Query POSITION = Query.number("position", "A position in that file.");
+    private static final Query SECONDS =
+            Query.number("seconds", "How long to wait for it at most; 60 when not given, no more than 600.");
+
+    private static final long USUAL_SECONDS = 60;
+    private static final long MOST_SECONDS = 600;
+
+    private final Finding finding;
+    private final Ports ports;
+    private final Settings settings;
+
+    CandidateResource(Finding finding, Ports ports, Settings settings) {
+        this.finding = finding;
+        this.ports = ports;
+        this.settings = settings;
+    }
+
+    List<Endpoint> endpoints() {
+        return List.of(
+                Endpoint.get("instances/:instance/best-candidate", "Which replica would best take the others over")
+                        .answers(BestCandidate.class)
+                        .mayFail(UNKNOWN_INSTANCE, UNRESOLVABLE_NAME)
+                        .asks(this::candidate),
+                Endpoint.get(
+                                "instances/:instance/executed-position",
+                                "How far it has executed its source's log, once it has got to a place there")
+                        .takes(FILE, POSITION, SECONDS)
+                        .answers(ExecutedPosition.class)
+                        .mayFail(UNKNOWN_INSTANCE, UNRESOLVABLE_NAME, REFUSED)
+                        .asks(this::await),
+                Endpoint.get("clusters/:cluster/control-replicas", "Replicas that online schema changes go by")
+                        .takes(PURPOSE)
+                        .answersPage(InstanceDocument.class)
+                        .mayFail(UNKNOWN_CLUSTER)
+                        .by(this::controlReplicas),
+                Endpoint.get("candidates", "All promotion rules that hold now, by server")
+                        .answersPage(CandidateDocument.class)
+                        .by(this::rules),
+                Endpoint.get("advertised-hosts", "All names that others use to replicate from servers, by server")
+                        .answersPage(AdvertisedHostDocument.class)
+                        .by(this::hosts));
+    }
+
+    private CompletionStage<Reply> candidate(Call call) {
+        return finding.instance(call).thenApply(found -> {
+            InstanceKey key = found.member().key();
+            Situation situation = new Situation(
+                    Compatibility.merged(List.of(found.cluster().topology())),
+                    ports.operations().policy(),
+                    finding.now());
+            Candidates candidates = Candidates.of(situation, key);
+            return Reply.of(new BestCandidate(
+                    key.toString(),
+                    candidates.best().map(best -> best.key().toString()),
+                    candidates.ranked().stream().map(InstanceKey::toString).toList(),
+                    Left.of(candidates.silent())));
+        });
+    }
+
+    private CompletionStage<Reply> await(Call call) {
+        String file = call.query(FILE.name()).orElseThrow(() -> Call.wrong(FILE.name(), "", "the name of a file"));
+        long position =
+                call.number(POSITION.name()).orElseThrow(() -> Call.wrong(POSITION.name(), "", "a whole number"));
+        long seconds = Math.min(call.number(SECONDS.name()).orElse(USUAL_SECONDS), MOST_SECONDS);
+        return finding.instance(call).thenCompose(found -> {
+            InstanceKey key = found.member().key();
+            return ports.operations()
+                    .questions()
+                    .awaitPosition(key, BinlogCoordinates.binary(file, position), Duration.ofSeconds(seconds))
+                    .thenApply(checked -> checked.value()
+                            .map(at -> Reply.of(new ExecutedPosition(key.toString(), at.file(), at.position())))
+                            .orElseThrow(() -> checked.refusal()
+                                    .map(OperationResource::rejected)
+                                    .orElseGet(() -> new Rejected(REFUSED, "there is no answer"))));
+        });
+    }
+
+    private Reply controlReplicas(Call call) {
+        ClusterView cluster = finding.cluster(call);
+        ControlReplicas replicas =
+                new ControlReplicas(cluster.topology(), settings.filters().hidesControlReplica());
+        boolean isForRows = call.query(PURPOSE.name()).filter("rows"::equals).isPresent();
+        List<InstanceKey> chosen = (isForRows ? replicas.logging() : replicas.chosen())
+                .stream().map(Member::key).collect(Collectors.toUnmodifiableList());
+        return InstanceResource.list(
+                call,
+                settings,
+                finding.now(),
+                List.of(cluster),
+                found -> chosen.contains(found.member().key()));
+    }
+
+    private Reply rules(Call call) {
+        Instant now = finding.now();
+        Duration life = settings.registering().candidateExpiry();
+        List<CandidateDocument> rules = ports.log().state().notes().candidates().entrySet().stream()
+                .map(entry -> CandidateDocument.of(entry.getKey(), entry.getValue(), life))
+                .filter(rule -> now.isBefore(rule.expiresAt()))
+                .toList();
+        return Paging.byName(call, rules, CandidateDocument::instance, rule -> rule);
+    }
+
+    private Reply hosts(Call call) {
+        List<AdvertisedHostDocument> hosts = ports.log().state().notes().unresolved().entrySet().stream()
+                .map(entry -> new AdvertisedHostDocument(entry.getKey().toString(), entry.getValue()))
+                .toList();
+        return Paging.byName(call, hosts, AdvertisedHostDocument::instance, host -> host);
+    }
+}

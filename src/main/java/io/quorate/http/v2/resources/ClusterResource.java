@@ -1,0 +1,176 @@
+package io.quorate.http.v2.resources;
+
+import static io.quorate.api.v2.ProblemCode.NOT_RECORDED;
+import static io.quorate.api.v2.ProblemCode.UNKNOWN_CLUSTER;
+
+import io.quorate.analysis.AnalysisChangelog;
+import io.quorate.api.TopologyText;
+import io.quorate.api.v2.AnswerDocuments.DiagnosisChange;
+import io.quorate.api.v2.AnswerDocuments.RecoveryFilters;
+import io.quorate.api.v2.ClusterDocument;
+import io.quorate.api.v2.DiagnosisDocument;
+import io.quorate.api.v2.InstanceDocument;
+import io.quorate.api.v2.TopologyDocument;
+import io.quorate.http.Rejected;
+import io.quorate.http.Settings;
+import io.quorate.http.v2.Call;
+import io.quorate.http.v2.Endpoint;
+import io.quorate.http.v2.Finding;
+import io.quorate.http.v2.InstanceFilter;
+import io.quorate.http.v2.Paging;
+import io.quorate.http.v2.Query;
+import io.quorate.http.v2.Reply;
+import io.quorate.readmodel.ClusterView;
+import java.time.Instant;
+import java.time.OffsetDateTime;
+import java.time.format.DateTimeParseException;
+import java.util.List;
+import java.util.function.Predicate;
+
+/** Replication clusters. */
+final class ClusterResource {
+
+    private static final Query HEALTH =
+            Query.word("health", "Clusters that fare so.", "healthy", "degraded", "failing");
+
+    private static final Query AT =
+            Query.text("at", "What was recorded last by then, as 2026-05-01T10:00:00Z; without it, what is seen now.");
+
+    private final Finding finding;
+    private final Settings settings;
+
+    ClusterResource(Finding finding, Settings settings) {
+        this.finding = finding;
+        this.settings = settings;
+    }
+
+    List<Endpoint> endpoints() {
+        return List.of(
+                Endpoint.get("clusters", "All clusters, by name")
+                        .takes(HEALTH)
+                        .answersPage(ClusterDocument.class)
+                        .by(this::clusters),
+                Endpoint.get("clusters/:cluster", "One cluster with its diagnoses")
+                        .answers(ClusterDocument.class)
+                        .mayFail(UNKNOWN_CLUSTER)
+                        .by(call -> Reply.of(document(finding.cluster(call)))),
+                Endpoint.get("clusters/:cluster/instances", "Its servers, by key")
+                        .takes(InstanceFilter.TAG, InstanceFilter.STATE, InstanceFilter.TEXT)
+                        .answersPage(InstanceDocument.class)
+                        .mayFail(UNKNOWN_CLUSTER)
+                        .by(this::instances),
+                Endpoint.get("clusters/:cluster/topology", "Its tree, now or earlier, as lines for people and as links")
+                        .takes(AT)
+                        .answers(TopologyDocument.class)
+                        .mayFail(UNKNOWN_CLUSTER, NOT_RECORDED)
+                        .by(call -> Reply.of(tree(call))),
+                Endpoint.get("clusters/:cluster/problems", "Its servers that have a problem and no downtime")
+                        .answersPage(InstanceDocument.class)
+                        .mayFail(UNKNOWN_CLUSTER)
+                        .by(this::problems),
+                Endpoint.get("clusters/:cluster/analysis", "What is diagnosed of its servers")
+                        .answersPage(DiagnosisDocument.class)
+                        .mayFail(UNKNOWN_CLUSTER)
+                        .by(call -> diagnoses(call, List.of(finding.cluster(call)))),
+                Endpoint.get("analysis", "What is diagnosed, of all clusters")
+                        .answersPage(DiagnosisDocument.class)
+                        .by(call -> diagnoses(call, List.copyOf(finding.view().clusters()))),
+                Endpoint.get("analysis/changes", "How diagnoses have changed, by time, as this node saw it")
+                        .answersPage(DiagnosisChange.class)
+                        .by(this::changes),
+                Endpoint.get("recoveries/filters", "What is recovered without being asked")
+                        .answers(RecoveryFilters.class)
+                        .by(call -> Reply.of(filters())));
+    }
+
+    private ClusterDocument document(ClusterView cluster) {
+        return ClusterDocument.of(
+                cluster,
+                new ClusterDocument.Recovers(settings.recoversPrimary(cluster), settings.recoversIntermediate(cluster)),
+                settings.thresholds(),
+                finding.now());
+    }
+
+    private Reply clusters(Call call) {
+        Predicate<ClusterDocument> wanted = call.query(HEALTH.name())
+                .<Predicate<ClusterDocument>>map(
+                        health -> cluster -> cluster.health().equals(health))
+                .orElse(cluster -> true);
+        List<ClusterDocument> found = finding.view().clusters().stream()
+                .map(this::document)
+                .filter(wanted)
+                .toList();
+        return Paging.byName(call, found, ClusterDocument::name, cluster -> cluster);
+    }
+
+    private Reply instances(Call call) {
+        return InstanceResource.list(
+                call,
+                settings,
+                finding.now(),
+                List.of(finding.cluster(call)),
+                new InstanceFilter(settings, finding.now()).of(call));
+    }
+
+    private Reply problems(Call call) {
+        return InstanceResource.list(
+                call,
+                settings,
+                finding.now(),
+                List.of(finding.cluster(call)),
+                found -> ClusterDocument.isTroubled(found.member(), settings.thresholds(), finding.now())
+                        && !settings.filters()
+                                .hidesProblem()
+                                .test(found.member().key()));
+    }
+
+    private Reply changes(Call call) {
+        List<AnalysisChangelog.Entry> all = finding.view().clusters().stream()
+                .flatMap(cluster -> cluster.changelog().entries().stream())
+                .toList();
+        return Paging.byName(call, all, entry -> entry.at() + " " + entry.key(), DiagnosisChange::of);
+    }
+
+    private RecoveryFilters filters() {
+        Settings.Filters filters = settings.filters();
+        return new RecoveryFilters(
+                filters.recoverPrimary().entries(),
+                filters.recoverIntermediate().entries(),
+                filters.recoveryIgnoreHosts());
+    }
+
+    private TopologyDocument tree(Call call) {
+        ClusterView cluster = finding.cluster(call);
+        return call.query(AT.name()).map(text -> former(cluster, time(text))).orElseGet(() -> tree(cluster));
+    }
+
+    private static Instant time(String text) {
+        try {
+            return OffsetDateTime.parse(text).toInstant();
+        } catch (DateTimeParseException e) {
+            throw Call.wrong(AT.name(), text, "a time as 2026-05-01T10:00:00Z");
+        }
+    }
+
+    private TopologyDocument former(ClusterView cluster, Instant then) {
+        return finding.view().state().topologies().at(then).stream()
+                .map(snapshot ->
+                        TopologyDocument.former(cluster.name(), snapshot.at(), snapshot.cluster(cluster.topology())))
+                .filter(document -> !document.links().isEmpty())
+                .findFirst()
+                .orElseThrow(() ->
+                        new Rejected(NOT_RECORDED, "no topology of " + cluster.name() + " was recorded by " + then));
+    }
+
+    private TopologyDocument tree(ClusterView cluster) {
+        String text = new TopologyText(cluster.topology(), settings.thresholds(), finding.now()).plain();
+        return TopologyDocument.of(cluster, text.lines().toList());
+    }
+
+    private static Reply diagnoses(Call call, List<ClusterView> clusters) {
+        List<DiagnosisDocument> found = clusters.stream()
+                .flatMap(cluster -> ClusterDocument.shown(cluster).stream().map(d -> DiagnosisDocument.of(cluster, d)))
+                .toList();
+        return Paging.byName(call, found, DiagnosisDocument::instance, diagnosis -> diagnosis);
+    }
+}

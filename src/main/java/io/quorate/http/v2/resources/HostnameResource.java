@@ -1,0 +1,85 @@
+package io.quorate.http.v2.resources;
+
+import static io.quorate.api.v2.ProblemCode.UNRESOLVABLE_NAME;
+
+import io.quorate.api.v2.ResolvedHost;
+import io.quorate.api.v2.ResolvedHost.Reachability;
+import io.quorate.http.Rejected;
+import io.quorate.http.v2.Call;
+import io.quorate.http.v2.Endpoint;
+import io.quorate.http.v2.Failure;
+import io.quorate.http.v2.Finding;
+import io.quorate.http.v2.Paging;
+import io.quorate.http.v2.Reply;
+import io.quorate.service.port.Ports;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+
+/** What names of hosts stand for, as this node sees it. */
+final class HostnameResource {
+
+    private final Ports ports;
+    private final Finding finding;
+
+    HostnameResource(Ports ports, Finding finding) {
+        this.ports = ports;
+        this.finding = finding;
+    }
+
+    List<Endpoint> endpoints() {
+        return List.of(
+                Endpoint.get("names", "Names that were resolved, and to what; of this node")
+                        .answersPage(ResolvedHost.class)
+                        .here()
+                        .by(this::names),
+                Endpoint.get("names/:host", "What a name stands for")
+                        .answers(ResolvedHost.class)
+                        .mayFail(UNRESOLVABLE_NAME)
+                        .asks(this::name),
+                Endpoint.delete("names", "Has this node resolve all names anew")
+                        .answersNothing()
+                        .here()
+                        .asks(this::clear),
+                Endpoint.get("instances/:instance/connection", "Whether this node can open a connection to it")
+                        .answers(Reachability.class)
+                        .here()
+                        .mayFail(UNRESOLVABLE_NAME)
+                        .asks(this::connect));
+    }
+
+    private Reply names(Call call) {
+        return Paging.byName(
+                call,
+                List.copyOf(ports.hostNames().cache().entrySet()),
+                Map.Entry::getKey,
+                entry -> new ResolvedHost(entry.getKey(), entry.getValue()));
+    }
+
+    private CompletionStage<Reply> name(Call call) {
+        String name = call.path("host");
+        return ports.hostNames().resolve(name).handle((host, failure) -> {
+            if (failure != null) {
+                throw new Rejected(UNRESOLVABLE_NAME, "cannot resolve " + name + ": " + Failure.sentence(failure));
+            }
+            return Reply.of(new ResolvedHost(name, host));
+        });
+    }
+
+    private CompletionStage<Reply> clear(Call call) {
+        ports.hostNames().clear();
+        return CompletableFuture.completedFuture(Reply.nothing());
+    }
+
+    private CompletionStage<Reply> connect(Call call) {
+        return finding.key(call)
+                .thenCompose(key -> ports.hostNames()
+                        .connect(key)
+                        .handle((done, failure) -> Reply.of(new Reachability(
+                                key.toString(),
+                                failure == null,
+                                Optional.ofNullable(failure).map(Failure::sentence)))));
+    }
+}

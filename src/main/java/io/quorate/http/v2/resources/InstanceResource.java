@@ -1,0 +1,116 @@
+package io.quorate.http.v2.resources;
+
+import static io.quorate.api.v2.ProblemCode.UNKNOWN_CLUSTER;
+import static io.quorate.api.v2.ProblemCode.UNKNOWN_INSTANCE;
+import static io.quorate.api.v2.ProblemCode.UNRESOLVABLE_NAME;
+
+import io.quorate.api.v2.InstanceDocument;
+import io.quorate.http.Settings;
+import io.quorate.http.v2.Call;
+import io.quorate.http.v2.Endpoint;
+import io.quorate.http.v2.Finding;
+import io.quorate.http.v2.InstanceFilter;
+import io.quorate.http.v2.Paging;
+import io.quorate.http.v2.Query;
+import io.quorate.http.v2.Reply;
+import io.quorate.model.InstanceKey;
+import io.quorate.readmodel.ClusterView;
+import java.time.Instant;
+import java.util.Collection;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletionStage;
+import java.util.function.Predicate;
+import java.util.stream.Stream;
+
+/** Servers as they are known. */
+final class InstanceResource {
+
+    private static final Query CLUSTER = Query.text("cluster", "Servers of that cluster: its name, alias or a server.");
+
+    private final Finding finding;
+    private final Settings settings;
+
+    InstanceResource(Finding finding, Settings settings) {
+        this.finding = finding;
+        this.settings = settings;
+    }
+
+    List<Endpoint> endpoints() {
+        return List.of(
+                Endpoint.get("instances", "Servers, by key")
+                        .takes(CLUSTER, InstanceFilter.TAG, InstanceFilter.STATE, InstanceFilter.TEXT)
+                        .answersPage(InstanceDocument.class)
+                        .mayFail(UNKNOWN_CLUSTER)
+                        .by(this::instances),
+                Endpoint.get("instances/:instance", "One server")
+                        .answers(InstanceDocument.class)
+                        .mayFail(UNKNOWN_INSTANCE, UNRESOLVABLE_NAME)
+                        .asks(this::instance),
+                Endpoint.get("instances/:instance/replicas", "The servers that replicate directly from it")
+                        .answersPage(InstanceDocument.class)
+                        .mayFail(UNKNOWN_INSTANCE, UNRESOLVABLE_NAME)
+                        .asks(this::replicas));
+    }
+
+    private Reply instances(Call call) {
+        Optional<ClusterView> cluster = call.query(CLUSTER.name()).map(finding::cluster);
+        Collection<ClusterView> clusters = cluster.<Collection<ClusterView>>map(List::of)
+                .orElseGet(() -> finding.view().clusters());
+        return list(call, settings, finding.now(), clusters, new InstanceFilter(settings, finding.now()).of(call));
+    }
+
+    /** The wanted servers of those clusters, part by part; a server on its way between two clusters is shown once. */
+    static Reply list(
+            Call call,
+            Settings settings,
+            Instant now,
+            Collection<ClusterView> clusters,
+            Predicate<Finding.Found> wanted) {
+        List<Finding.Found> found = clusters.stream()
+                .flatMap(InstanceResource::members)
+                .filter(wanted)
+                .sorted(Comparator.comparing(one -> one.member().key()))
+                .toList();
+        return Paging.page(
+                call,
+                found,
+                one -> one.member().key(),
+                Comparator.naturalOrder(),
+                InstanceResource::ofCursor,
+                one -> InstanceDocument.of(one.cluster(), one.member(), settings.thresholds(), now));
+    }
+
+    private static Stream<Finding.Found> members(ClusterView cluster) {
+        return cluster.topology().members().stream().map(member -> new Finding.Found(cluster, member));
+    }
+
+    /** The last colon separates the port, also behind an IPv6 address. */
+    private static Optional<InstanceKey> ofCursor(String text) {
+        int colon = text.lastIndexOf(':');
+        return colon > 0 && text.substring(colon + 1).matches("\\d{1,5}")
+                ? Optional.of(new InstanceKey(text.substring(0, colon), Integer.parseInt(text.substring(colon + 1))))
+                : Optional.empty();
+    }
+
+    private CompletionStage<Reply> instance(Call call) {
+        return finding.instance(call)
+                .thenApply(found -> Reply.of(
+                        InstanceDocument.of(found.cluster(), found.member(), settings.thresholds(), finding.now())));
+    }
+
+    private CompletionStage<Reply> replicas(Call call) {
+        return finding.instance(call)
+                .thenApply(source -> list(
+                        call,
+                        settings,
+                        finding.now(),
+                        List.of(source.cluster()),
+                        found -> found.member()
+                                .observation()
+                                .above()
+                                .filter(source.member().key()::equals)
+                                .isPresent()));
+    }
+}

@@ -1,0 +1,57 @@
+package io.quorate.http.v2.resources;
+
+import io.quorate.api.v2.AnswerDocuments.ProbeDocument;
+import io.quorate.api.v2.NodeDocument;
+import io.quorate.http.v2.Call;
+import io.quorate.http.v2.Endpoint;
+import io.quorate.http.v2.Finding;
+import io.quorate.http.v2.Paging;
+import io.quorate.http.v2.Query;
+import io.quorate.http.v2.Reply;
+import io.quorate.service.port.Ports;
+import java.util.List;
+
+/** The node that is asked. */
+final class NodeResource {
+
+    private static final Query SECONDS = Query.number("seconds", "Of the last so many seconds; 60 when not given.");
+    private static final long USUAL_SECONDS = 60;
+    private static final long MOST_SECONDS = 86_400;
+
+    private final Ports ports;
+    private final Finding finding;
+
+    NodeResource(Ports ports, Finding finding) {
+        this.ports = ports;
+        this.finding = finding;
+    }
+
+    List<Endpoint> endpoints() {
+        return List.of(
+                Endpoint.get("node", "The node that is asked, and who leads; 503 when it is not healthy")
+                        .answers(NodeDocument.class)
+                        .answers(503, NodeDocument.class)
+                        .here()
+                        .by(call -> node()),
+                Endpoint.get("probes", "How long this node's probes took, oldest first")
+                        .takes(SECONDS)
+                        .answersPage(ProbeDocument.class)
+                        .here()
+                        .by(this::probes));
+    }
+
+    private Reply probes(Call call) {
+        long seconds = Math.min(call.number(SECONDS.name()).orElse(USUAL_SECONDS), MOST_SECONDS);
+        return Paging.byName(
+                call,
+                ports.readModel().probes().since(finding.now().minusSeconds(seconds)),
+                sample -> sample.at() + " " + sample.key(),
+                ProbeDocument::of);
+    }
+
+    private Reply node() {
+        NodeDocument node =
+                NodeDocument.of(ports.readModel().node(), ports.readModel().leadership());
+        return Reply.of(node).withStatus(node.isHealthy() ? 200 : 503);
+    }
+}

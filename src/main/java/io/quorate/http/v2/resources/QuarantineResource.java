@@ -1,0 +1,110 @@
+package io.quorate.http.v2.resources;
+
+import static io.quorate.api.v2.ProblemCode.REFUSED;
+import static io.quorate.api.v2.ProblemCode.UNKNOWN_INSTANCE;
+import static io.quorate.api.v2.ProblemCode.UNRESOLVABLE_NAME;
+
+import io.quorate.api.v2.OwnTransactionDocument;
+import io.quorate.api.v2.QuarantinedDocument;
+import io.quorate.http.Rejected;
+import io.quorate.http.v2.Call;
+import io.quorate.http.v2.Endpoint;
+import io.quorate.http.v2.Finding;
+import io.quorate.http.v2.Paging;
+import io.quorate.http.v2.Reply;
+import io.quorate.model.BinlogCoordinates;
+import io.quorate.model.Instance;
+import io.quorate.model.Member;
+import io.quorate.model.gtid.GtidSet;
+import io.quorate.model.gtid.OracleGtidSet;
+import io.quorate.operations.query.ServerQueries.Scripts;
+import io.quorate.readmodel.Quarantined;
+import io.quorate.service.port.Ports;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+
+/** Servers that came back after a recovery with transactions of their own, and what these are. */
+final class QuarantineResource {
+
+    private final Finding finding;
+    private final Ports ports;
+
+    QuarantineResource(Finding finding, Ports ports) {
+        this.finding = finding;
+        this.ports = ports;
+    }
+
+    List<Endpoint> endpoints() {
+        return List.of(
+                Endpoint.get("quarantined", "Servers that came back with transactions that nobody else has")
+                        .answersPage(QuarantinedDocument.class)
+                        .by(this::quarantined),
+                Endpoint.get(
+                                "instances/:instance/own-transactions",
+                                "Its transactions that nobody else has, out of its binary log")
+                        .answersPage(OwnTransactionDocument.class)
+                        .forWriters()
+                        .mayFail(UNKNOWN_INSTANCE, UNRESOLVABLE_NAME, REFUSED)
+                        .asks(this::transactions));
+    }
+
+    private Reply quarantined(Call call) {
+        List<QuarantinedDocument> found = Quarantined.of(finding.view()).stream()
+                .map(QuarantinedDocument::of)
+                .toList();
+        return Paging.byName(call, found, QuarantinedDocument::instance, document -> document);
+    }
+
+    private CompletionStage<Reply> transactions(Call call) {
+        int limit = Paging.limit(call);
+        Optional<BinlogCoordinates> from = Paging.goingOn(call, QuarantineResource::place);
+        return finding.instance(call).thenCompose(found -> {
+            OracleGtidSet own = own(found.member());
+            return own.isEmpty()
+                    ? CompletableFuture.completedFuture(Paging.part(call, List.of(), 0, Optional.empty()))
+                    : ports.operations()
+                            .questions()
+                            .transactions(found.member().key(), own, from, limit)
+                            .thenApply(checked -> checked.value()
+                                    .map(scripts -> reply(call, scripts, own.count()))
+                                    .orElseThrow(() -> checked.refusal()
+                                            .map(OperationResource::rejected)
+                                            .orElseGet(() -> new Rejected(REFUSED, "there is no answer"))));
+        });
+    }
+
+    private static Reply reply(Call call, Scripts scripts, long total) {
+        return Paging.part(
+                call,
+                scripts.scripts().stream().map(OwnTransactionDocument::of).toList(),
+                total,
+                scripts.next().map(BinlogCoordinates::toString));
+    }
+
+    /** What its successor lacks, if a recovery left it behind; else what its source lacks. */
+    private OracleGtidSet own(Member member) {
+        return Quarantined.of(finding.view()).stream()
+                .filter(q -> q.key().equals(member.key()))
+                .map(Quarantined::own)
+                .findFirst()
+                .or(() -> member.instance().map(Instance::gtid).flatMap(gtid -> gtid.errant()))
+                .map(QuarantineResource::oracle)
+                .orElseGet(OracleGtidSet::empty);
+    }
+
+    private static OracleGtidSet oracle(GtidSet set) {
+        return set.fold(oracle -> oracle, mariaDb -> {
+            throw new Rejected(REFUSED, "MariaDB's transactions cannot be picked out of a log one by one: mysqlbinlog");
+        });
+    }
+
+    private static Optional<BinlogCoordinates> place(String text) {
+        int colon = text.lastIndexOf(':');
+        return colon > 0 && text.substring(colon + 1).matches("\\d{1,10}")
+                ? Optional.of(
+                        BinlogCoordinates.binary(text.substring(0, colon), Long.parseLong(text.substring(colon + 1))))
+                : Optional.empty();
+    }
+}

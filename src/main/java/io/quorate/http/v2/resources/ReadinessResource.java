@@ -1,0 +1,52 @@
+package io.quorate.http.v2.resources;
+
+import static io.quorate.api.v2.ProblemCode.UNKNOWN_CLUSTER;
+
+import io.quorate.api.v2.ReadinessDocument;
+import io.quorate.api.v2.ReadinessDocument.FleetReadiness;
+import io.quorate.api.v2.WhyDocument;
+import io.quorate.http.Rejected;
+import io.quorate.http.v2.Call;
+import io.quorate.http.v2.Endpoint;
+import io.quorate.http.v2.Finding;
+import io.quorate.http.v2.Reply;
+import io.quorate.readmodel.ClusterView;
+import io.quorate.service.port.Ports;
+import io.quorate.service.port.ReadinessQueries;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.BiFunction;
+
+/** Whether clusters would be recovered, and why not. */
+final class ReadinessResource {
+
+    private final Finding finding;
+    private final Ports ports;
+
+    ReadinessResource(Finding finding, Ports ports) {
+        this.finding = finding;
+        this.ports = ports;
+    }
+
+    List<Endpoint> endpoints() {
+        return List.of(
+                Endpoint.get("readiness", "Whether each cluster would survive its primary, worst first")
+                        .answers(FleetReadiness.class)
+                        .by(call -> Reply.of(ports.recovery().foresight().readiness(finding.view()))),
+                Endpoint.get("clusters/:cluster/readiness", "What would happen if its primary died now")
+                        .answers(ReadinessDocument.class)
+                        .mayFail(UNKNOWN_CLUSTER)
+                        .by(call -> of(call, ReadinessQueries::readiness)),
+                Endpoint.get("clusters/:cluster/why", "Why it is, or is not, being recovered")
+                        .answers(WhyDocument.class)
+                        .mayFail(UNKNOWN_CLUSTER)
+                        .by(call -> of(call, ReadinessQueries::why)));
+    }
+
+    private Reply of(Call call, BiFunction<ReadinessQueries, ClusterView, Optional<?>> question) {
+        ClusterView cluster = finding.cluster(call);
+        return question.apply(ports.recovery().foresight(), cluster)
+                .map(Reply::of)
+                .orElseThrow(() -> new Rejected(UNKNOWN_CLUSTER, "this node watches no servers (quorate kv)"));
+    }
+}

@@ -1,0 +1,225 @@
+package io.quorate.http.v2.resources;
+
+import static io.quorate.api.v2.ProblemCode.NOT_RECOVERED;
+import static io.quorate.api.v2.ProblemCode.UNKNOWN_CLUSTER;
+import static io.quorate.api.v2.ProblemCode.UNKNOWN_DETECTION;
+import static io.quorate.api.v2.ProblemCode.UNKNOWN_RECOVERY;
+import static io.quorate.api.v2.ProblemCode.UNRESOLVABLE_NAME;
+
+import io.quorate.api.v2.RecoveryDocument;
+import io.quorate.api.v2.RecoveryDocument.BlockedDocument;
+import io.quorate.api.v2.RecoveryDocument.DetectionDocument;
+import io.quorate.api.v2.RecoveryDocument.StepDocument;
+import io.quorate.api.v2.SettingRequests.Recovered;
+import io.quorate.api.v2.SettingRequests.RecoveryRequest;
+import io.quorate.http.Rejected;
+import io.quorate.http.v2.Call;
+import io.quorate.http.v2.Endpoint;
+import io.quorate.http.v2.Finding;
+import io.quorate.http.v2.Paging;
+import io.quorate.http.v2.Query;
+import io.quorate.http.v2.Reply;
+import io.quorate.model.DetectionRecord;
+import io.quorate.model.FailureSummary;
+import io.quorate.model.InstanceKey;
+import io.quorate.model.RecoveryRecord;
+import io.quorate.readmodel.BlockedRecovery;
+import io.quorate.readmodel.ClusterRecoveries;
+import io.quorate.readmodel.ClusterView;
+import io.quorate.service.port.Ports;
+import io.quorate.statemachine.RecoveryHistory;
+import java.time.Instant;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.function.Predicate;
+
+/** Failures and what was done about them, newest first; and recovering on request. */
+final class RecoveryResource {
+
+    private static final Query CLUSTER =
+            Query.text("cluster", "Those of a cluster: its name or alias, now or at that time.");
+    private static final Query INSTANCE = Query.text("instance", "Those of a failed or promoted server.");
+    private static final Query ACKNOWLEDGED = Query.flag("acknowledged", "Whether somebody acknowledged it.");
+    private static final Query STATE = Query.word(
+            "state",
+            "running; ended; active: it blocks others now; successful; failed.",
+            "running",
+            "ended",
+            "active",
+            "successful",
+            "failed");
+
+    private final Finding finding;
+    private final Ports ports;
+
+    RecoveryResource(Finding finding, Ports ports) {
+        this.finding = finding;
+        this.ports = ports;
+    }
+
+    List<Endpoint> endpoints() {
+        return List.of(
+                Endpoint.get("recoveries", "Recoveries, newest first")
+                        .takes(CLUSTER, INSTANCE, STATE, ACKNOWLEDGED)
+                        .answersPage(RecoveryDocument.class)
+                        .by(this::recoveries),
+                Endpoint.post("recoveries", "Recovers a failed server now; answered when that is over")
+                        .takes(RecoveryRequest.class)
+                        .answers(Recovered.class)
+                        .mayFail(NOT_RECOVERED, UNRESOLVABLE_NAME)
+                        .asks(this::recover),
+                Endpoint.get(
+                                "recoveries/blocked",
+                                "Recoveries that something stands in the way of, as this node saw it")
+                        .answersPage(BlockedDocument.class)
+                        .by(this::blocked),
+                Endpoint.get("recoveries/:uid", "One recovery")
+                        .answers(RecoveryDocument.class)
+                        .mayFail(UNKNOWN_RECOVERY)
+                        .by(call -> Reply.of(RecoveryDocument.of(recovery(call)))),
+                Endpoint.get("recoveries/:uid/steps", "What happened in it, oldest first")
+                        .answersPage(StepDocument.class)
+                        .mayFail(UNKNOWN_RECOVERY)
+                        .by(this::steps),
+                Endpoint.get("clusters/:cluster/recoveries", "Its recoveries, newest first")
+                        .takes(STATE, ACKNOWLEDGED)
+                        .answersPage(RecoveryDocument.class)
+                        .mayFail(UNKNOWN_CLUSTER)
+                        .by(this::ofCluster),
+                Endpoint.get("detections", "Failures that were registered, newest first")
+                        .takes(CLUSTER, INSTANCE)
+                        .answersPage(DetectionDocument.class)
+                        .by(this::detections),
+                Endpoint.get("detections/:id", "One of them")
+                        .answers(DetectionDocument.class)
+                        .mayFail(UNKNOWN_DETECTION)
+                        .by(this::detection));
+    }
+
+    private RecoveryHistory history() {
+        return ports.log().state().recoveries();
+    }
+
+    private RecoveryRecord recovery(Call call) {
+        String uid = call.path("uid");
+        return history()
+                .recovery(uid)
+                .orElseThrow(() -> new Rejected(UNKNOWN_RECOVERY, "no recovery has the uid '" + uid + "'"));
+    }
+
+    private Reply recoveries(Call call) {
+        Concern concern = concern(call);
+        return list(call, recovery -> concern.covers(recovery.id(), recovery.failure(), recovery.successor()));
+    }
+
+    private Reply ofCluster(Call call) {
+        ClusterView cluster = finding.cluster(call);
+        ClusterRecoveries own = ClusterRecoveries.of(
+                cluster.topology(), cluster.alias(), history().recoveries());
+        return list(call, recovery -> own.include(recovery.id(), recovery.failure()));
+    }
+
+    private Reply list(Call call, Predicate<RecoveryRecord> wanted) {
+        Instant now = finding.now();
+        Optional<String> state = call.query(STATE.name());
+        Optional<Boolean> acknowledged = call.query(ACKNOWLEDGED.name()).map("true"::equals);
+        List<RecoveryRecord> found = history().recoveries().stream()
+                .filter(wanted)
+                .filter(recovery -> state.isEmpty() || is(recovery, state.get(), now))
+                .filter(recovery -> acknowledged.isEmpty()
+                        || acknowledged.get() == recovery.acknowledgement().isPresent())
+                .toList();
+        return Paging.newestFirst(call, found, RecoveryRecord::id, RecoveryDocument::of);
+    }
+
+    private static boolean is(RecoveryRecord recovery, String state, Instant now) {
+        return switch (state) {
+            case "running" -> recovery.isRunning();
+            case "ended" -> !recovery.isRunning();
+            case "active" -> recovery.isActiveAt(now);
+            case "successful" ->
+                recovery.result().map(RecoveryRecord.Result::isSuccessful).orElse(false);
+            default -> recovery.result().map(result -> !result.isSuccessful()).orElse(false);
+        };
+    }
+
+    /** What a question about recoveries and detections is limited to. */
+    private interface Concern {
+        boolean covers(long id, FailureSummary failure, Optional<InstanceKey> successor);
+    }
+
+    private Concern concern(Call call) {
+        Optional<String> cluster = call.query(CLUSTER.name());
+        Optional<ClusterRecoveries> present = cluster.flatMap(finding::find)
+                .map(view -> ClusterRecoveries.of(
+                        view.topology(), view.alias(), history().recoveries()));
+        Optional<InstanceKey> instance =
+                call.query(INSTANCE.name()).map(text -> finding.literal(INSTANCE.name(), text));
+        return (id, failure, successor) -> {
+            boolean isOfCluster = cluster.isEmpty()
+                    || wasCalled(failure, cluster.get())
+                    || present.filter(own -> own.include(id, failure)).isPresent();
+            boolean isOfInstance =
+                    instance.isEmpty() || instance.get().equals(failure.key()) || instance.equals(successor);
+            return isOfCluster && isOfInstance;
+        };
+    }
+
+    private static boolean wasCalled(FailureSummary failure, String name) {
+        return failure.clusterName().equals(name) || failure.clusterAlias().equals(name);
+    }
+
+    private Reply steps(Call call) {
+        RecoveryRecord recovery = recovery(call);
+        return Paging.byNumber(
+                call,
+                history().stepsOf(recovery.uid()),
+                step -> step.id(),
+                step -> StepDocument.of(recovery.startedAt(), step));
+    }
+
+    private Reply blocked(Call call) {
+        return Paging.byName(
+                call,
+                finding.view().blockedRecoveries(finding.now()),
+                (BlockedRecovery blocked) -> blocked.failed().toString(),
+                BlockedDocument::of);
+    }
+
+    private Reply detections(Call call) {
+        Concern concern = concern(call);
+        List<DetectionRecord> found = history().detections().stream()
+                .filter(detection -> concern.covers(detection.id(), detection.failure(), Optional.empty()))
+                .toList();
+        return Paging.newestFirst(call, found, DetectionRecord::id, DetectionDocument::of);
+    }
+
+    private Reply detection(Call call) {
+        String id = call.path("id");
+        return history().detections().stream()
+                .filter(detection -> Long.toString(detection.id()).equals(id))
+                .findFirst()
+                .map(detection -> Reply.of(DetectionDocument.of(detection)))
+                .orElseThrow(() -> new Rejected(UNKNOWN_DETECTION, "no detection has the id '" + id + "'"));
+    }
+
+    private CompletionStage<Reply> recover(Call call) {
+        RecoveryRequest request = call.body(RecoveryRequest.class);
+        CompletionStage<Optional<InstanceKey>> candidate = request.candidate()
+                .<CompletionStage<Optional<InstanceKey>>>map(
+                        text -> finding.key("candidate", text).thenApply(Optional::of))
+                .orElseGet(() -> CompletableFuture.completedFuture(Optional.empty()));
+        return finding.key("instance", request.instance())
+                .thenCombine(
+                        candidate,
+                        (failed, promoted) -> ports.recovery()
+                                .under(call.repeatable("recover " + failed))
+                                .recover(failed, promoted, request.skipHooks().orElse(false)))
+                .thenCompose(done -> done)
+                .thenApply(done -> done.promoted()
+                        .map(key -> Reply.of(new Recovered(key.toString(), done.message())))
+                        .orElseThrow(() -> new Rejected(NOT_RECOVERED, done.message())));
+    }
+}

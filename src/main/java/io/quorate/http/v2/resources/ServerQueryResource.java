@@ -1,0 +1,103 @@
+package io.quorate.http.v2.resources;
+
+import static io.quorate.api.v2.ProblemCode.REFUSED;
+import static io.quorate.api.v2.ProblemCode.UNKNOWN_INSTANCE;
+import static io.quorate.api.v2.ProblemCode.UNRESOLVABLE_NAME;
+
+import io.quorate.api.v2.AnswerDocuments.Compatible;
+import io.quorate.api.v2.AnswerDocuments.Told;
+import io.quorate.http.Rejected;
+import io.quorate.http.v2.Call;
+import io.quorate.http.v2.Endpoint;
+import io.quorate.http.v2.Finding;
+import io.quorate.http.v2.Query;
+import io.quorate.http.v2.Reply;
+import io.quorate.model.InstanceKey;
+import io.quorate.operations.plan.Checked;
+import io.quorate.operations.plan.Planned.Refusal;
+import io.quorate.operations.plan.Situation;
+import io.quorate.operations.plan.move.Compatibility;
+import io.quorate.service.port.Ports;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletionStage;
+import java.util.stream.Stream;
+
+/** What operators want to know before they have something done. */
+final class ServerQueryResource {
+
+    private static final Query SOURCE = Query.text("source", "host:port of the server to replicate from.");
+    private static final Query BY_GTID = Query.flag("byGtid", "By global transaction ids and by nothing else.");
+    private static final Query STATEMENT = Query.text("statement", "What to do while replication is stopped.");
+
+    private final Finding finding;
+    private final Ports ports;
+
+    ServerQueryResource(Finding finding, Ports ports) {
+        this.finding = finding;
+        this.ports = ports;
+    }
+
+    List<Endpoint> endpoints() {
+        return List.of(
+                Endpoint.get("instances/:instance/compatibility", "Whether it can replicate from another server")
+                        .takes(SOURCE, BY_GTID)
+                        .answers(Compatible.class)
+                        .mayFail(UNKNOWN_INSTANCE, UNRESOLVABLE_NAME)
+                        .asks(this::compatibility),
+                Endpoint.get("instances/:instance/errant-logs", "Its binary logs that hold errant transactions")
+                        .answers(Told.class)
+                        .mayFail(UNKNOWN_INSTANCE, UNRESOLVABLE_NAME, REFUSED)
+                        .asks(call -> finding.instance(call)
+                                .thenCompose(found -> told(
+                                        found,
+                                        ports.operations()
+                                                .questions()
+                                                .errantLogs(found.member().key())))),
+                Endpoint.get(
+                                "instances/:instance/restart-statements",
+                                "Statements that stop replication, do something, and start it as it was")
+                        .takes(STATEMENT)
+                        .answers(Told.class)
+                        .mayFail(UNKNOWN_INSTANCE, UNRESOLVABLE_NAME, REFUSED)
+                        .asks(call -> finding.instance(call)
+                                .thenCompose(found -> told(
+                                        found,
+                                        ports.operations()
+                                                .questions()
+                                                .restartStatements(
+                                                        found.member().key(),
+                                                        call.query(STATEMENT.name())
+                                                                .orElse(""))))));
+    }
+
+    private static CompletionStage<Reply> told(Finding.Found found, CompletionStage<Checked<List<String>>> answer) {
+        return answer.thenApply(checked -> checked.value()
+                .map(lines -> Reply.of(new Told(found.member().key().toString(), lines)))
+                .orElseThrow(() -> checked.refusal()
+                        .map(OperationResource::rejected)
+                        .orElseGet(() -> new Rejected(REFUSED, "there is no answer"))));
+    }
+
+    private CompletionStage<Reply> compatibility(Call call) {
+        String source = call.query(SOURCE.name()).orElseThrow(() -> Call.wrong(SOURCE.name(), "", "host:port"));
+        return finding.instance(call).thenCombine(finding.key(SOURCE.name(), source), (found, key) -> {
+            InstanceKey own = found.member().key();
+            Finding.Found other = finding.known(key);
+            Situation situation = new Situation(
+                    Compatibility.merged(Stream.of(found, other)
+                            .map(one -> one.cluster().topology())
+                            .distinct()
+                            .toList()),
+                    ports.operations().policy(),
+                    finding.now());
+            Optional<Refusal> objection = Compatibility.objection(situation, own, key, call.isSet(BY_GTID.name()));
+            return Reply.of(new Compatible(
+                    own.toString(),
+                    key.toString(),
+                    objection.isEmpty(),
+                    objection.map(refusal -> refusal.code().word()),
+                    objection.map(Refusal::sentence)));
+        });
+    }
+}

@@ -1,0 +1,199 @@
+package io.quorate.http.v2.resources;
+
+import static io.quorate.api.v2.ProblemCode.NOT_SET;
+import static io.quorate.api.v2.ProblemCode.REFUSED;
+import static io.quorate.api.v2.ProblemCode.REFUSED_BY_STATE;
+import static io.quorate.api.v2.ProblemCode.UNKNOWN_CLUSTER;
+
+import io.quorate.api.v2.SubmissionDocuments.AccessTokenDocument;
+import io.quorate.api.v2.SubmissionDocuments.AccessTokenRequest;
+import io.quorate.api.v2.SubmissionDocuments.DomainInstance;
+import io.quorate.api.v2.SubmissionDocuments.HostAttributeDocument;
+import io.quorate.api.v2.SubmissionDocuments.HostAttributeRequest;
+import io.quorate.api.v2.SubmissionDocuments.TopologySnapshotDocument;
+import io.quorate.http.Rejected;
+import io.quorate.http.Settings;
+import io.quorate.http.auth.TokenGenerator;
+import io.quorate.http.v2.Call;
+import io.quorate.http.v2.Changes;
+import io.quorate.http.v2.Endpoint;
+import io.quorate.http.v2.Finding;
+import io.quorate.http.v2.Paging;
+import io.quorate.http.v2.Query;
+import io.quorate.http.v2.Reply;
+import io.quorate.http.v2.Texts;
+import io.quorate.model.Instance;
+import io.quorate.model.InstanceKey;
+import io.quorate.model.Member;
+import io.quorate.readmodel.ClusterView;
+import io.quorate.readmodel.TopologyRecorder;
+import io.quorate.statemachine.RegistrationChange.GenerateAccessToken;
+import io.quorate.statemachine.RegistrationChange.PutHostAttribute;
+import io.quorate.statemachine.Registrations;
+import io.quorate.statemachine.Registrations.HostAttribute;
+import io.quorate.statemachine.TopologyChange.RecordTopologies;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.concurrent.CompletionStage;
+import java.util.function.Predicate;
+
+/** What scripts leave with a node: attributes of hosts, access tokens, records of all topologies. */
+final class SubmissionResource {
+
+    private static final Query NAME = Query.text("name", "Attributes of that name.");
+    private static final Query CONTAINS = Query.text("contains", "Attributes whose value contains this.");
+
+    private final Finding finding;
+    private final Changes changes;
+    private final TokenGenerator fresh;
+
+    SubmissionResource(Finding finding, Changes changes, Settings settings) {
+        this.finding = finding;
+        this.changes = changes;
+        this.fresh = new TokenGenerator(settings);
+    }
+
+    List<Endpoint> endpoints() {
+        String domain = "clusters/:cluster/domain-instance";
+        return List.of(
+                Endpoint.get("host-attributes", "What was said of hosts, by host and name")
+                        .takes(NAME, CONTAINS)
+                        .answersPage(HostAttributeDocument.class)
+                        .by(call -> attributes(call, host -> true)),
+                Endpoint.get("hosts/:host/attributes", "What was said of a host, by name")
+                        .answersPage(HostAttributeDocument.class)
+                        .by(call -> attributes(call, call.path("host")::equals)),
+                Endpoint.put("hosts/:host/attributes/:attribute", "Says something of a host")
+                        .takes(HostAttributeRequest.class)
+                        .answers(HostAttributeDocument.class)
+                        .canBeTried()
+                        .asks(this::putAttribute),
+                Endpoint.get(domain, "Which server was noted for its domain")
+                        .answers(DomainInstance.class)
+                        .mayFail(UNKNOWN_CLUSTER, NOT_SET, REFUSED)
+                        .by(this::domainInstance),
+                Endpoint.put(domain, "Notes the one primary that takes writes for its domain")
+                        .answers(DomainInstance.class)
+                        .mayFail(UNKNOWN_CLUSTER, REFUSED, REFUSED_BY_STATE)
+                        .canBeTried()
+                        .asks(this::setDomainInstance),
+                Endpoint.post("access-tokens", "Makes a token with which somebody may open the page")
+                        .takes(AccessTokenRequest.class)
+                        .answers(201, AccessTokenDocument.class)
+                        .canBeTried()
+                        .asks(this::makeToken),
+                Endpoint.post("topology-snapshots", "Records all topologies as they are now")
+                        .answers(201, TopologySnapshotDocument.class)
+                        .canBeTried()
+                        .asks(this::record));
+    }
+
+    // ---- hosts
+
+    private Reply attributes(Call call, Predicate<String> hosts) {
+        Optional<String> name = call.query(NAME.name());
+        String contained = call.query(CONTAINS.name()).orElse("");
+        List<HostAttributeDocument> found = new ArrayList<>();
+        changes.state().registrations().hostAttributes().forEach((host, all) -> {
+            if (hosts.test(host)) {
+                all.forEach((attribute, value) -> found.add(document(host, attribute, value)));
+            }
+        });
+        found.removeIf(one -> name.filter(wanted -> !wanted.equals(one.name())).isPresent()
+                || !one.value().contains(contained));
+        return Paging.byName(call, found, one -> one.host() + " " + one.name(), one -> one);
+    }
+
+    private static HostAttributeDocument document(String host, String name, HostAttribute attribute) {
+        return new HostAttributeDocument(host, name, attribute.value(), attribute.submittedAt());
+    }
+
+    private CompletionStage<Reply> putAttribute(Call call) {
+        String host = Texts.required("host", call.path("host"));
+        String name = Texts.required("attribute", call.path("attribute"));
+        String value =
+                Texts.required("value", call.body(HostAttributeRequest.class).value());
+        Instant now = finding.now();
+        return changes.make(
+                call,
+                new PutHostAttribute(host, name, value, now),
+                (state, id) -> Reply.of(document(host, name, new HostAttribute(value, now))));
+    }
+
+    // ---- domains
+
+    private static String domain(ClusterView cluster) {
+        if (cluster.domain().isEmpty()) {
+            throw new Rejected(
+                    REFUSED,
+                    "cluster " + cluster.name() + " has no known domain",
+                    "Set DetectClusterDomainQuery in the configuration.");
+        }
+        return cluster.domain();
+    }
+
+    private Reply domainInstance(Call call) {
+        ClusterView cluster = finding.cluster(call);
+        String domain = domain(cluster);
+        Map<String, HostAttribute> noted =
+                changes.state().registrations().hostAttributes().getOrDefault(Registrations.NO_HOST, new TreeMap<>());
+        return Optional.ofNullable(noted.get(domain))
+                .map(attribute -> Reply.of(new DomainInstance(cluster.name(), domain, attribute.value())))
+                .orElseThrow(() -> new Rejected(NOT_SET, "no server is noted for " + domain));
+    }
+
+    private CompletionStage<Reply> setDomainInstance(Call call) {
+        ClusterView cluster = finding.cluster(call);
+        String domain = domain(cluster);
+        List<InstanceKey> writable = cluster.topology().heads().stream()
+                .filter(head -> !head.instance().map(Instance::isReadOnly).orElse(true))
+                .map(Member::key)
+                .toList();
+        if (writable.size() != 1) {
+            throw new Rejected(
+                    REFUSED_BY_STATE,
+                    "cluster " + cluster.name() + " has " + writable.size()
+                            + " primaries that take writes, expected exactly one: " + writable);
+        }
+        String head = writable.get(0).toString();
+        return changes.make(
+                call,
+                new PutHostAttribute(Registrations.NO_HOST, domain, head, finding.now()),
+                (state, id) -> Reply.of(new DomainInstance(cluster.name(), domain, head)));
+    }
+
+    // ---- tokens and records
+
+    private CompletionStage<Reply> makeToken(Call call) {
+        AccessTokenRequest request = call.body(AccessTokenRequest.class);
+        String owner = Texts.required("owner", request.owner());
+        if (owner.length() > TokenGenerator.LONGEST_NAME) {
+            throw Texts.body(
+                    "owner", "has " + owner.length() + " characters; expected 1 to " + TokenGenerator.LONGEST_NAME);
+        }
+        GenerateAccessToken token = fresh.of(owner, request.isReentrant().orElse(false), finding.now());
+        return changes.makeAnew(
+                call,
+                token,
+                (state, id) -> Reply.of(new AccessTokenDocument(
+                                token.publicToken(),
+                                owner,
+                                token.usableUntil(),
+                                token.isReentrant() ? Optional.empty() : Optional.of(token.expiresAt())))
+                        .withStatus(201));
+    }
+
+    private CompletionStage<Reply> record(Call call) {
+        Instant now = finding.now();
+        List<RecordTopologies> all = TopologyRecorder.changes(finding.view(), now);
+        int servers = all.stream()
+                .mapToInt(change -> change.snapshot().servers().size())
+                .sum();
+        return changes.makeAll(
+                call, all, Reply.of(new TopologySnapshotDocument(now, servers)).withStatus(201));
+    }
+}

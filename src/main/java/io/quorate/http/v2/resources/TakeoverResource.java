@@ -1,0 +1,145 @@
+package io.quorate.http.v2.resources;
+
+import static io.quorate.api.v2.ProblemCode.NOT_RECOVERED;
+import static io.quorate.api.v2.ProblemCode.NO_LEADER;
+import static io.quorate.api.v2.ProblemCode.REFUSED;
+import static io.quorate.api.v2.ProblemCode.REFUSED_BY_STATE;
+import static io.quorate.api.v2.ProblemCode.UNKNOWN_CLUSTER;
+import static io.quorate.api.v2.ProblemCode.UNRESOLVABLE_NAME;
+
+import io.quorate.api.v2.OperationDocument.PlanDocument;
+import io.quorate.api.v2.ProblemCode;
+import io.quorate.api.v2.TakeoverDocument;
+import io.quorate.api.v2.TakeoverDocument.FailoverRequest;
+import io.quorate.api.v2.TakeoverDocument.TakeoverRequest;
+import io.quorate.http.Rejected;
+import io.quorate.http.v2.Call;
+import io.quorate.http.v2.Endpoint;
+import io.quorate.http.v2.Finding;
+import io.quorate.http.v2.Reply;
+import io.quorate.model.InstanceKey;
+import io.quorate.operations.plan.Planned.Refusal;
+import io.quorate.operations.plan.RefusalCode;
+import io.quorate.readmodel.ClusterView;
+import io.quorate.service.port.Ports;
+import io.quorate.service.port.TakeoverCommands;
+import io.quorate.service.port.TakeoverCommands.Asked;
+import io.quorate.service.port.TakeoverCommands.BrokenOff;
+import io.quorate.service.port.TakeoverCommands.Ended;
+import io.quorate.service.port.TakeoverCommands.Forced;
+import io.quorate.service.port.TakeoverCommands.Previewed;
+import io.quorate.service.port.TakeoverCommands.Refused;
+import io.quorate.service.port.TakeoverCommands.Told;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.stream.Collectors;
+
+/** Replacing the primary of a cluster, as planned or by force; each can be shown first. */
+final class TakeoverResource {
+
+    private final Finding finding;
+    private final Ports ports;
+
+    TakeoverResource(Finding finding, Ports ports) {
+        this.finding = finding;
+        this.ports = ports;
+    }
+
+    List<Endpoint> endpoints() {
+        return List.of(
+                Endpoint.post("clusters/:cluster/takeover", "Lets a replica take over from a primary that is well")
+                        .takes(TakeoverRequest.class)
+                        .answers(TakeoverDocument.class)
+                        .answers(PlanDocument.class)
+                        .mayFail(UNKNOWN_CLUSTER, UNRESOLVABLE_NAME, REFUSED, REFUSED_BY_STATE, NOT_RECOVERED)
+                        .canBeTried()
+                        .asks(this::takeOver),
+                Endpoint.post("clusters/:cluster/failover", "Replaces the primary as if it were dead")
+                        .takes(FailoverRequest.class)
+                        .answers(TakeoverDocument.class)
+                        .answers(PlanDocument.class)
+                        .mayFail(UNKNOWN_CLUSTER, UNRESOLVABLE_NAME, REFUSED, REFUSED_BY_STATE, NOT_RECOVERED)
+                        .canBeTried()
+                        .asks(this::failOver));
+    }
+
+    private TakeoverCommands takeovers(Call call, String what) {
+        return ports.recovery().under(call.repeatable(what)).takeovers();
+    }
+
+    private CompletionStage<Reply> takeOver(Call call) {
+        ClusterView cluster = finding.cluster(call);
+        TakeoverRequest request = call.body(TakeoverRequest.class);
+        return target(request.target())
+                .thenCompose(target -> takeovers(call, "let a replica take over in " + cluster.alias())
+                        .takeOver(new Asked(
+                                cluster,
+                                target,
+                                true,
+                                !request.leaveStopped().orElse(false),
+                                call.isTrial(),
+                                request.planId())))
+                .thenApply(TakeoverResource::reply);
+    }
+
+    private CompletionStage<Reply> failOver(Call call) {
+        ClusterView cluster = finding.cluster(call);
+        FailoverRequest request = call.body(FailoverRequest.class);
+        String command = request.target().isPresent() ? "force-master-takeover" : "force-master-failover";
+        return target(request.target())
+                .thenCompose(target -> takeovers(call, "replace the primary of " + cluster.alias())
+                        .force(new Forced(cluster, target, command, call.isTrial(), request.planId())))
+                .thenApply(TakeoverResource::reply);
+    }
+
+    private CompletionStage<Optional<InstanceKey>> target(Optional<String> text) {
+        return text.<CompletionStage<Optional<InstanceKey>>>map(
+                        t -> finding.key("target", t).thenApply(Optional::of))
+                .orElseGet(() -> CompletableFuture.completedFuture(Optional.empty()));
+    }
+
+    static Reply reply(Told told) {
+        if (told instanceof Refused refused) {
+            throw rejected(refused);
+        }
+        if (told instanceof Previewed previewed) {
+            return Reply.of(PlanDocument.of(previewed.preview())).with(Reply.TRIED, "true");
+        }
+        if (told instanceof BrokenOff off) {
+            throw new Rejected(NOT_RECOVERED, "broken off: " + off.reason());
+        }
+        Ended ended = (Ended) told;
+        if (!ended.result().isSuccessful()) {
+            String promoted = ended.result()
+                    .successor()
+                    .map(key -> key + " is the new primary, but: ")
+                    .orElse("");
+            throw new Rejected(
+                    NOT_RECOVERED, promoted + String.join("; ", ended.result().errors()));
+        }
+        return Reply.of(TakeoverDocument.of(ended.uid(), ended.result()));
+    }
+
+    /** All obstacles at once, each with its remedy; the first one gives the code. */
+    private static Rejected rejected(Refused refused) {
+        Refusal first = refused.obstacles().get(0);
+        String remedies = refused.obstacles().stream()
+                .map(Refusal::remedy)
+                .filter(text -> !text.isEmpty())
+                .distinct()
+                .collect(Collectors.joining("; "));
+        String reasons = refused.obstacles().stream().map(Refusal::reason).collect(Collectors.joining("; "));
+        ProblemCode code = code(first.code());
+        return new Rejected(code, first.code().word(), reasons, remedies.isEmpty() ? code.remedy() : remedies);
+    }
+
+    private static ProblemCode code(RefusalCode code) {
+        return switch (code) {
+            case LOCKED, RECOVERY_RUNNING, TOPOLOGY_CHANGED -> REFUSED_BY_STATE;
+            case NOT_LEADING -> NO_LEADER;
+            default -> REFUSED;
+        };
+    }
+}

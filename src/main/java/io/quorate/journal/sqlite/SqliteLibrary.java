@@ -1,0 +1,84 @@
+package io.quorate.journal.sqlite;
+
+import java.io.IOException;
+import java.nio.file.DirectoryStream;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+import org.sqlite.SQLiteJDBCLoader;
+
+/**
+ * Has the driver unpack its native library beside the database instead of in the temporary directory, and removes the
+ * file as soon as it is loaded: the driver itself does so at an orderly end only, and each killed process would leave a
+ * megabyte behind. Where the file is in use until the process ends, a later start removes it.
+ *
+ * <p>An operator who sets {@code org.sqlite.tmpdir} is obeyed. Where the folder of the database may not hold programs
+ * ({@code noexec}), the driver takes the temporary directory as ever.
+ */
+final class SqliteLibrary {
+
+    private static final Logger LOG = LoggerFactory.getLogger(SqliteLibrary.class);
+    private static final String FOLDER = "org.sqlite.tmpdir";
+    private static final String PREFIX = ".sqlite-library-";
+
+    private static boolean tried;
+
+    private SqliteLibrary() {}
+
+    /** Loads the library, if this process has not done so yet. */
+    static synchronized void load(Path folder) {
+        removeThoseOfDeadProcesses(folder);
+        if (tried || System.getProperty(FOLDER) != null) {
+            return;
+        }
+        tried = true;
+        Path own = folder.resolve(PREFIX + ProcessHandle.current().pid());
+        try {
+            Files.createDirectories(own);
+            System.setProperty(FOLDER, own.toString());
+            boolean unused = SQLiteJDBCLoader.initialize();
+        } catch (Exception e) {
+            LOG.info(
+                    "The library of SQLite cannot be loaded from {} ({}). The temporary directory is used",
+                    own,
+                    e.toString());
+        } finally {
+            System.clearProperty(FOLDER);
+            remove(own);
+        }
+    }
+
+    static void removeThoseOfDeadProcesses(Path folder) {
+        List<Path> dead = new ArrayList<>();
+        try (DirectoryStream<Path> left = Files.newDirectoryStream(folder, PREFIX + "*")) {
+            left.forEach(path -> {
+                if (ownerOf(path).flatMap(ProcessHandle::of).isEmpty()) {
+                    dead.add(path);
+                }
+            });
+        } catch (IOException e) {
+            LOG.debug("Libraries left behind were not looked for [{}]", folder, e);
+        }
+        dead.forEach(SqliteLibrary::remove);
+    }
+
+    private static Optional<Long> ownerOf(Path path) {
+        String number = String.valueOf(path.getFileName()).substring(PREFIX.length());
+        return number.matches("[0-9]{1,18}") ? Optional.of(Long.parseLong(number)) : Optional.empty();
+    }
+
+    private static void remove(Path own) {
+        try (DirectoryStream<Path> files = Files.newDirectoryStream(own)) {
+            for (Path file : files) {
+                Files.deleteIfExists(file);
+            }
+            Files.deleteIfExists(own);
+        } catch (IOException e) {
+            LOG.debug("A library of SQLite is left behind for now [{}]", own, e);
+        }
+    }
+}

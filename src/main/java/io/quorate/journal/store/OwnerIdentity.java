@@ -1,0 +1,29 @@
+package io.quorate.journal.store;
+
+import java.net.InetAddress;
+import java.net.UnknownHostException;
+import java.time.Instant;
+
+/** How this process introduces itself to others that want the same journal. */
+public final class OwnerIdentity {
+
+    private OwnerIdentity() {}
+
+    /** {@code process 4711 on host db-a since 2026-01-31T12:00:00Z}. */
+    public static String me() {
+        Instant started = ProcessHandle.current().info().startInstant().orElseGet(() -> Instant.ofEpochMilli(now()));
+        return "process " + ProcessHandle.current().pid() + " on host " + host() + ", started " + started;
+    }
+
+    public static long now() {
+        return System.currentTimeMillis();
+    }
+
+    private static String host() {
+        try {
+            return InetAddress.getLocalHost().getHostName();
+        } catch (UnknownHostException e) {
+            return "unknown";
+        }
+    }
+}

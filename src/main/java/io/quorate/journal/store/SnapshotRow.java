@@ -1,0 +1,36 @@
+package io.quorate.journal.store;
+
+import java.util.Optional;
+
+/**
+ * One snapshot as it is stored, apart from its chunks.
+ *
+ * @param createdAt milliseconds since 1970, as Akka gave it
+ */
+public record SnapshotRow(
+        String persistenceId,
+        long sequenceNr,
+        long createdAt,
+        int serializerId,
+        String manifest,
+        Optional<Encoded> metadata) {
+
+    /** A row with the verified content of its chunks. */
+    public record Loaded(SnapshotRow row, Encoded state) {}
+
+    /** Covers the fields that precede the snapshot's bytes. */
+    public Checksum beginChecksum(int size) {
+        return new Checksum()
+                .add(persistenceId)
+                .add(sequenceNr)
+                .add(createdAt)
+                .add(serializerId)
+                .add(manifest)
+                .add(size);
+    }
+
+    public long endChecksum(Checksum sum) {
+        metadata.ifPresent(sum::add);
+        return sum.value();
+    }
+}

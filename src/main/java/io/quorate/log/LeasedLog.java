@@ -1,0 +1,65 @@
+package io.quorate.log;
+
+import io.quorate.statemachine.Change;
+import io.quorate.statemachine.ClusterState;
+import io.quorate.statemachine.Outcome;
+import java.util.Optional;
+import java.util.concurrent.CompletionStage;
+import java.util.function.Consumer;
+
+/**
+ * The log as those see it who change servers: this node leads only while no other can. A leader that was paused, or cut
+ * off, finds out at its next look at the clock, before it does anything.
+ */
+public final class LeasedLog implements ReplicatedLog {
+
+    private final ReplicatedLog log;
+    private final Group group;
+
+    public LeasedLog(ReplicatedLog log, Group group) {
+        this.log = log;
+        this.group = group;
+    }
+
+    @Override
+    public CompletionStage<Outcome> propose(Change change) {
+        return log.propose(change);
+    }
+
+    @Override
+    public CompletionStage<Outcome> propose(Change change, String requestId) {
+        return log.propose(change, requestId);
+    }
+
+    @Override
+    public CompletionStage<Outcome> proposeForClient(Change change, Optional<String> requestId) {
+        return log.proposeForClient(change, requestId);
+    }
+
+    @Override
+    public boolean supports(int format) {
+        return log.supports(format);
+    }
+
+    @Override
+    public ClusterState state() {
+        return log.state();
+    }
+
+    @Override
+    public Leadership leadership() {
+        Leadership believed = log.leadership();
+        boolean leads = believed.isLeader() && group.leadsNow();
+        return new Leadership(leads, believed.epoch(), believed.leader());
+    }
+
+    @Override
+    public Subscription onApplied(Consumer<ClusterState> listener) {
+        return log.onApplied(listener);
+    }
+
+    @Override
+    public Subscription onLeadership(Consumer<Leadership> listener) {
+        return log.onLeadership(listener);
+    }
+}

@@ -1,0 +1,72 @@
+package io.quorate.mysql.binlog;
+
+import com.mysql.cj.NativeSession;
+import com.mysql.cj.exceptions.CJException;
+import com.mysql.cj.jdbc.JdbcConnection;
+import com.mysql.cj.jdbc.exceptions.SQLExceptionsMapping;
+import com.mysql.cj.protocol.a.NativePacketPayload;
+import com.mysql.cj.protocol.a.NativeProtocol;
+import java.nio.ByteBuffer;
+import java.nio.ByteOrder;
+import java.nio.charset.StandardCharsets;
+import java.sql.Connection;
+import java.sql.SQLException;
+import java.util.Arrays;
+import java.util.function.Predicate;
+
+/**
+ * Asks for events as a replica does, but for those alone that are there. Source: MySQL internals, {@code COM_BINLOG_DUMP}.
+ */
+public final class BinlogDump {
+
+    private static final byte COMMAND = 0x12;
+    private static final short UP_TO_THE_END = 1;
+
+    /** Nobody's: no replica is thrown out. */
+    private static final int NO_SERVER_ID = 0;
+
+    private static final int EOF = 0xfe;
+
+    private BinlogDump() {}
+
+    /** @return false when the reader had enough before the end: the connection is of no use then */
+    public static boolean run(Connection connection, String file, long position, Predicate<RawEvent> reader)
+            throws SQLException {
+        NativeProtocol protocol =
+                ((NativeSession) connection.unwrap(JdbcConnection.class).getSession()).getProtocol();
+        byte[] command = command(file, position);
+        NativePacketPayload question = new NativePacketPayload(command);
+        question.setPosition(command.length);
+        try {
+            NativePacketPayload packet = protocol.sendCommand(question, false, 0);
+            boolean areChecked = false;
+            while (true) {
+                protocol.checkErrorMessage(packet);
+                byte[] bytes = packet.getByteBuffer();
+                if ((bytes[0] & 0xff) == EOF) {
+                    return true;
+                }
+                RawEvent event = new RawEvent(Arrays.copyOfRange(bytes, 1, packet.getPayloadLength()), areChecked);
+                areChecked = event.isDescription() ? event.announcesChecksums() : areChecked;
+                if (!reader.test(event)) {
+                    return false;
+                }
+                packet = protocol.readMessage(null);
+            }
+        } catch (CJException e) {
+            throw SQLExceptionsMapping.translateException(e);
+        }
+    }
+
+    private static byte[] command(String file, long position) {
+        byte[] name = file.getBytes(StandardCharsets.UTF_8);
+        return ByteBuffer.allocate(11 + name.length)
+                .order(ByteOrder.LITTLE_ENDIAN)
+                .put(COMMAND)
+                .putInt((int) Math.max(4, position))
+                .putShort(UP_TO_THE_END)
+                .putInt(NO_SERVER_ID)
+                .put(name)
+                .array();
+    }
+}

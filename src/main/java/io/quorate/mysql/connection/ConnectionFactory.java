@@ -1,0 +1,273 @@
+package io.quorate.mysql.connection;
+
+import com.mysql.cj.jdbc.NonRegisteringDriver;
+import io.quorate.model.InstanceKey;
+import io.quorate.mysql.Accounts;
+import io.quorate.mysql.Settings;
+import io.quorate.mysql.resolve.NameService;
+import io.quorate.mysql.sql.Deadline;
+import io.quorate.mysql.sql.Failures;
+import java.io.IOException;
+import java.net.InetAddress;
+import java.security.GeneralSecurityException;
+import java.sql.Connection;
+import java.sql.Driver;
+import java.sql.SQLException;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Properties;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Consumer;
+import javax.net.ssl.SSLException;
+
+/** Opens connections: account, encryption, time limits. Shared by all gateways, safe for use by several threads. */
+public final class ConnectionFactory {
+
+    /** A stand-in: the address comes from the {@link SocketTransport}. */
+    private static final String URL = "jdbc:mysql://server:3306/";
+    /** {@code --require_secure_transport=ON have been set}. */
+    private static final int SECURE_TRANSPORT_REQUIRED = 3159;
+
+    /** What the driver shall leave out, all of it costs round trips or processor time, and what it shall allow. */
+    private static final Map<String, String> PROPERTIES = Map.ofEntries(
+            Map.entry("allowMultiQueries", "true"),
+            Map.entry("allowPublicKeyRetrieval", "true"),
+            Map.entry("useInformationSchema", "false"),
+            Map.entry("useLocalSessionState", "true"),
+            Map.entry("elideSetAutoCommits", "true"),
+            Map.entry("dontTrackOpenResources", "true"),
+            Map.entry("maintainTimeStats", "false"),
+            Map.entry("connectionTimeZone", "UTC"),
+            Map.entry("forceConnectionTimeZoneToSession", "false"),
+            Map.entry("characterEncoding", "UTF-8"),
+            Map.entry("connectionAttributes", "program_name:quorate"));
+
+    private final Settings settings;
+    private final Accounts accounts;
+    private final NameService names;
+    private final LastKnownAddresses lastKnown;
+    private final TlsContext tls;
+    private final Driver driver;
+    /** Servers that took the account over an encrypted connection only. */
+    private final Set<InstanceKey> needEncryption = ConcurrentHashMap.newKeySet();
+
+    private final Map<InstanceKey, AdminInterface> backDoors = new ConcurrentHashMap<>();
+    private final Map<InstanceKey, AbandonedStatements> abandoned = new ConcurrentHashMap<>();
+    private final Logins logins = new Logins();
+    private final TlsBackoff tlsBackoff = new TlsBackoff(System::nanoTime);
+
+    public ConnectionFactory(Settings settings, Accounts accounts, NameService names, TlsContext tls) {
+        this.settings = settings;
+        this.accounts = accounts;
+        this.names = names;
+        this.lastKnown = new LastKnownAddresses(names);
+        this.tls = tls;
+        try {
+            this.driver = new NonRegisteringDriver();
+        } catch (SQLException e) {
+            throw new IllegalStateException("The driver cannot be made", e);
+        }
+    }
+
+    /**
+     * Connects and logs in.
+     *
+     * @param readLimit how long the server may be silent afterwards
+     * @param deadline its limit applies to each reply, since a login takes about ten round trips
+     * @param pending told how to interrupt the wait
+     */
+    public ServerConnection open(InstanceKey key, Duration readLimit, Deadline deadline, Consumer<PendingIo> pending)
+            throws SQLException, IOException {
+        return lastKnown.open(key, deadline.remaining(), found -> openAt(found, key, readLimit, deadline, pending));
+    }
+
+    public LastKnownAddresses lastKnown() {
+        return lastKnown;
+    }
+
+    private ServerConnection openAt(
+            List<InetAddress> found,
+            InstanceKey key,
+            Duration readLimit,
+            Deadline deadline,
+            Consumer<PendingIo> pending)
+            throws SQLException, IOException {
+        List<Accounts.Account> known = accounts.of(key);
+        for (Accounts.Account account : known.subList(0, known.size() - 1)) {
+            try {
+                return openAnyDoor(new Attempt(key, account, found, readLimit, deadline, pending, false));
+            } catch (SQLException e) {
+                if (!Failures.isAccessDenied(e)) {
+                    throw e;
+                }
+            }
+        }
+        return openAnyDoor(new Attempt(key, known.get(known.size() - 1), found, readLimit, deadline, pending, false));
+    }
+
+    private ServerConnection openAnyDoor(Attempt attempt) throws SQLException, IOException {
+        try {
+            return open(attempt);
+        } catch (SQLException e) {
+            AdminInterface door = backDoors.get(attempt.key());
+            if (door == null || !Failures.isFull(e)) {
+                throw e;
+            }
+            return openBackDoor(attempt, door, e);
+        }
+    }
+
+    /** To be tried when the server takes no ordinary connection. */
+    void learn(InstanceKey key, AdminInterface door) {
+        backDoors.put(key, door);
+    }
+
+    /** Whatever goes wrong there, the server's own words at the front door are what its failure is. */
+    private ServerConnection openBackDoor(Attempt front, AdminInterface door, SQLException full) throws SQLException {
+        try {
+            Duration left = front.deadline().limit();
+            List<InetAddress> addresses = door.host().isEmpty()
+                    ? front.addresses()
+                    : reachable(names.addresses(door.host(), left), front.addresses());
+            return open(new Attempt(
+                    new InstanceKey(front.key().host(), door.port()),
+                    front.account(),
+                    addresses,
+                    front.readLimit(),
+                    Deadline.in(left.dividedBy(2)),
+                    front.pending(),
+                    true));
+        } catch (SQLException | IOException e) {
+            full.addSuppressed(e);
+            throw full;
+        }
+    }
+
+    /** A loopback address of another host would lead to a server on this one. */
+    private static List<InetAddress> reachable(List<InetAddress> doors, List<InetAddress> server) {
+        boolean isHere = server.stream().anyMatch(InetAddress::isLoopbackAddress);
+        return doors.stream()
+                .filter(door -> isHere || !door.isLoopbackAddress())
+                .toList();
+    }
+
+    private ServerConnection open(Attempt attempt) throws SQLException, IOException {
+        return switch (settings.tls().use()) {
+            case NEVER -> attempt(attempt, false);
+            case ALWAYS -> attempt(attempt, true);
+            case IF_REQUIRED -> openMixed(attempt);
+        };
+    }
+
+    private record Attempt(
+            InstanceKey key,
+            Accounts.Account account,
+            List<InetAddress> addresses,
+            Duration readLimit,
+            Deadline deadline,
+            Consumer<PendingIo> pending,
+            boolean isBackDoor) {}
+
+    /** Only what was proven is remembered: a server that is down proves nothing. */
+    private ServerConnection openMixed(Attempt attempt) throws SQLException, IOException {
+        if (needEncryption.contains(attempt.key())) {
+            return openRemembered(attempt);
+        }
+        try {
+            return attempt(attempt, false);
+        } catch (SQLException plain) {
+            if (!Failures.isAccessDenied(plain)) {
+                throw plain;
+            }
+            try {
+                ServerConnection line = attempt(attempt, true);
+                needEncryption.add(attempt.key());
+                return line;
+            } catch (SQLException | IOException encrypted) {
+                if (plain.getErrorCode() == SECURE_TRANSPORT_REQUIRED) {
+                    throw encrypted;
+                }
+                plain.addSuppressed(encrypted);
+                throw plain;
+            }
+        }
+    }
+
+    private ServerConnection openRemembered(Attempt attempt) throws SQLException, IOException {
+        try {
+            return attempt(attempt, true);
+        } catch (SQLException e) {
+            needEncryption.remove(attempt.key());
+            throw e;
+        }
+    }
+
+    private ServerConnection attempt(Attempt attempt, boolean encrypted) throws SQLException, IOException {
+        InstanceKey key = attempt.key();
+        if (encrypted) {
+            tlsBackoff.check(key);
+        }
+        Duration timeout =
+                Deadline.shorter(attempt.deadline().limit(), settings.limits().connect());
+        // With several addresses, the next one is tried before the caller gives up.
+        int stepMillis = (int) Math.max(
+                1,
+                Math.min(
+                        Integer.MAX_VALUE,
+                        timeout.toMillis() * (attempt.addresses().size() > 1 ? 0.9 : 1)));
+        Optional<SocketTransport.Trust> trust = encrypted ? Optional.of(trust()) : Optional.empty();
+        SocketTransport wire = new SocketTransport(
+                attempt.key().host(),
+                attempt.key().port(),
+                attempt.addresses(),
+                stepMillis,
+                trust,
+                settings.bindAddress());
+        Logins.Target target = new Logins.Target(key, Set.copyOf(attempt.addresses()), attempt.account(), encrypted);
+        ServerConnection line =
+                logins.open(target, wire, () -> logIn(attempt, wire, encrypted), timeout, attempt.pending());
+        line.limitReads(attempt.readLimit());
+        return line;
+    }
+
+    private ServerConnection logIn(Attempt attempt, SocketTransport wire, boolean encrypted) throws SQLException {
+        InstanceKey key = attempt.key();
+        try {
+            Connection connection =
+                    TransportSocketFactory.connect(driver, URL, properties(attempt.account(), encrypted), wire);
+            tlsBackoff.succeeded(key);
+            return new ServerConnection(
+                    connection,
+                    wire,
+                    abandoned.computeIfAbsent(key, k -> new AbandonedStatements()),
+                    attempt.isBackDoor());
+        } catch (SQLException e) {
+            boolean isWithoutTls = encrypted && e.getErrorCode() == 0 && !Failures.isNetwork(e);
+            SQLException failure = isWithoutTls ? new SQLException(new SSLException(e.getMessage(), e)) : e;
+            Failures.tlsRejection(failure).ifPresent(reason -> tlsBackoff.failed(key, reason));
+            throw failure;
+        }
+    }
+
+    /** Files of ours that cannot be used must not look like a server that cannot be reached. */
+    private SocketTransport.Trust trust() throws SSLException {
+        try {
+            return tls.trust();
+        } catch (IOException | GeneralSecurityException e) {
+            throw new SSLException(e.getMessage(), e);
+        }
+    }
+
+    private Properties properties(Accounts.Account account, boolean encrypted) {
+        Properties properties = new Properties();
+        properties.putAll(PROPERTIES);
+        properties.setProperty("user", account.user());
+        properties.setProperty("password", account.password().reveal());
+
+        properties.setProperty("sslMode", encrypted ? "REQUIRED" : "DISABLED");
+        return properties;
+    }
+}

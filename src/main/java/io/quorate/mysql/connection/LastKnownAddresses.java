@@ -1,0 +1,106 @@
+package io.quorate.mysql.connection;
+
+import io.quorate.model.InstanceKey;
+import io.quorate.mysql.resolve.NameService;
+import java.io.IOException;
+import java.net.ConnectException;
+import java.net.InetAddress;
+import java.net.SocketTimeoutException;
+import java.net.UnknownHostException;
+import java.sql.SQLException;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+
+/**
+ * Finds a server whose name no longer resolves, because DNS is down or drops the names of dead servers. The address may have
+ * been given to another server, so the identity is checked before a connection to it is used. Thread-safe.
+ */
+public final class LastKnownAddresses {
+
+    private static final String IDENTITY = "SHOW GLOBAL VARIABLES WHERE Variable_name IN ('server_id', 'server_uuid')";
+
+    /** The longest wait for DNS when there is an address to fall back to. */
+    private static final Duration LOOKUP_LIMIT = Duration.ofSeconds(1);
+
+    private final NameService names;
+    private final Map<InstanceKey, List<String>> addresses = new ConcurrentHashMap<>();
+    private final Map<InstanceKey, String> ids = new ConcurrentHashMap<>();
+    private final Set<InstanceKey> unresolved = ConcurrentHashMap.newKeySet();
+
+    /** Logs in at one of the addresses. */
+    interface Connector {
+        ServerConnection open(List<InetAddress> addresses) throws SQLException, IOException;
+    }
+
+    LastKnownAddresses(NameService names) {
+        this.names = names;
+    }
+
+    ServerConnection open(InstanceKey key, Duration limit, Connector connector) throws SQLException, IOException {
+        boolean hasFallback = ids.containsKey(key) && !of(key).isEmpty();
+        List<InetAddress> found;
+        try {
+            found = names.addresses(
+                    key.host(), hasFallback ? Collections.min(List.of(limit.dividedBy(2), LOOKUP_LIMIT)) : limit);
+        } catch (UnknownHostException | SocketTimeoutException e) {
+            if (!hasFallback) {
+                throw e;
+            }
+            unresolved.add(key);
+            return verified(key, connector.open(parse(of(key))));
+        }
+        unresolved.remove(key);
+        ServerConnection line = connector.open(found);
+        addresses.put(
+                key, found.stream().map(InetAddress::getHostAddress).sorted().toList());
+        return line;
+    }
+
+    private ServerConnection verified(InstanceKey key, ServerConnection line) throws SQLException, IOException {
+        boolean isSame = false;
+        try {
+            isSame = line.ask(IDENTITY).stream()
+                    .anyMatch(row -> row.textOrEmpty("value").equals(ids.get(key)));
+        } finally {
+            if (!isSame) {
+                line.close();
+            }
+        }
+        if (!isSame) {
+            throw new ConnectException("the name does not resolve, and another server has its last address " + of(key));
+        }
+        return line;
+    }
+
+    private static List<InetAddress> parse(List<String> literals) throws UnknownHostException {
+        List<InetAddress> parsed = new ArrayList<>();
+        for (String literal : literals) {
+            parsed.add(InetAddress.getByName(literal));
+        }
+        return parsed;
+    }
+
+    /** What the name resolved to at the latest successful login. */
+    public List<String> of(InstanceKey key) {
+        return addresses.getOrDefault(key, List.of());
+    }
+
+    public boolean isUnresolved(InstanceKey key) {
+        return unresolved.contains(key);
+    }
+
+    public void identify(InstanceKey key, String id) {
+        ids.put(key, id);
+    }
+
+    /** Does not replace what this process has seen. */
+    public void restore(InstanceKey key, String id, List<String> stored) {
+        ids.putIfAbsent(key, id);
+        addresses.putIfAbsent(key, stored);
+    }
+}

@@ -1,0 +1,200 @@
+package io.quorate.mysql.connection;
+
+import io.quorate.model.InstanceKey;
+import io.quorate.model.ProbeFailure;
+import io.quorate.mysql.Accounts;
+import io.quorate.mysql.sql.Deadline;
+import io.quorate.mysql.sql.Failures;
+import java.io.IOException;
+import java.net.InetAddress;
+import java.net.SocketTimeoutException;
+import java.sql.SQLException;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.Executor;
+import java.util.concurrent.SynchronousQueue;
+import java.util.concurrent.ThreadPoolExecutor;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.Consumer;
+import java.util.function.Supplier;
+
+/**
+ * Runs logins in the background, so that a caller can time out without abandoning a handshake. MySQL counts every
+ * abandoned handshake towards {@code max_connect_errors} and then blocks the host, which could no longer fence it.
+ *
+ * <p>The next caller for the same target continues to wait for an unfinished login. In case a proxy has lost that
+ * connection, further logins start at growing intervals. A login that finishes without a caller is closed shortly after.
+ * Thread-safe.
+ */
+final class Logins {
+
+    private static final Duration FIRST_RETRY = Duration.ofSeconds(2);
+    private static final int RETRY_FACTOR = 4;
+    private static final Duration UNCLAIMED_LIFETIME = Duration.ofSeconds(10);
+
+    /** Bounds the wait for a server that keeps answering, but slowly. */
+    private static final Duration MAX_PROGRESS = Duration.ofSeconds(10);
+
+    private final Executor threads =
+            new ThreadPoolExecutor(0, Integer.MAX_VALUE, 5, TimeUnit.SECONDS, new SynchronousQueue<>(), task -> {
+                Thread thread = new Thread(task, "mysql-login");
+                thread.setDaemon(true);
+                return thread;
+            });
+
+    /** Oldest first. */
+    private final Map<Target, List<Login>> unclaimed = new HashMap<>();
+
+    /** Logins with equal targets are interchangeable. */
+    record Target(InstanceKey key, Set<InetAddress> addresses, Accounts.Account account, boolean isEncrypted) {}
+
+    interface Handshake {
+        ServerConnection run() throws SQLException;
+    }
+
+    private record Login(
+            SocketTransport wire,
+            CompletableFuture<ServerConnection> result,
+            long startedAt,
+            AtomicBoolean wasReleased) {}
+
+    /**
+     * @param wire unconnected; {@code handshake} uses it if a new login is needed
+     * @param timeout for each reply of the server
+     * @param pending told how to interrupt the wait
+     */
+    ServerConnection open(
+            Target target, SocketTransport wire, Handshake handshake, Duration timeout, Consumer<PendingIo> pending)
+            throws SQLException, IOException {
+        Optional<Login> earlier = claim(target);
+        if (earlier.isPresent()) {
+            try {
+                ServerConnection line = await(target, earlier.get(), timeout, pending);
+                pending.accept(line.pendingIo());
+                line.ping(timeout);
+                return line;
+            } catch (SQLException e) {
+                earlier.get().wire().cut();
+                // An old connection that broke says nothing about the server's present state.
+                if (Failures.isAccessDenied(e)
+                        || Failures.isFull(e)
+                        || Failures.kind(e, e.getErrorCode()) == ProbeFailure.Kind.TIMEOUT) {
+                    throw e;
+                }
+            }
+        }
+        return await(target, start(wire, handshake), timeout, pending);
+    }
+
+    private Login start(SocketTransport wire, Handshake handshake) {
+        Login login = new Login(wire, new CompletableFuture<>(), System.nanoTime(), new AtomicBoolean());
+        threads.execute(() -> {
+            try {
+                login.result().complete(handshake.run());
+            } catch (SQLException | RuntimeException e) {
+                wire.cut();
+                login.result().completeExceptionally(e);
+            }
+        });
+        return login;
+    }
+
+    private ServerConnection await(Target target, Login login, Duration timeout, Consumer<PendingIo> pending)
+            throws SQLException, IOException {
+        long since = System.nanoTime();
+        Supplier<Duration> silence =
+                () -> Deadline.shorter(login.wire().silence(), Duration.ofNanos(System.nanoTime() - since));
+        CompletableFuture<Boolean> interrupt = new CompletableFuture<>();
+        pending.accept(new PendingIo(() -> interrupt.complete(true), silence));
+        CompletableFuture<Object> either = CompletableFuture.anyOf(login.result(), interrupt);
+        Deadline end = Deadline.in(timeout.plus(MAX_PROGRESS));
+        try {
+            Duration left = timeout;
+            while (!left.isNegative() && !end.isOver() && !isDoneWithin(either, left)) {
+                left = timeout.minus(silence.get());
+            }
+            if (login.result().isDone() && !interrupt.isDone()) {
+                return login.result().get();
+            }
+        } catch (ExecutionException e) {
+            throw e.getCause() instanceof SQLException sql ? sql : new SQLException(e.getCause());
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+        } finally {
+            interrupt.complete(true);
+        }
+        release(target, login);
+        throw new SocketTimeoutException(
+                "no reply to the login for " + silence.get().toMillis() + " ms");
+    }
+
+    private static boolean isDoneWithin(CompletableFuture<?> future, Duration limit)
+            throws InterruptedException, ExecutionException {
+        try {
+            future.get(limit.toNanos(), TimeUnit.NANOSECONDS);
+            return true;
+        } catch (TimeoutException e) {
+            return false;
+        }
+    }
+
+    private synchronized Optional<Login> claim(Target target) {
+        List<Login> logins = unclaimed.getOrDefault(target, List.of());
+        if (logins.isEmpty()) {
+            return Optional.empty();
+        }
+        Login newest = logins.get(logins.size() - 1);
+        double retryAfter = FIRST_RETRY.toNanos() * Math.pow(RETRY_FACTOR, logins.size() - 1);
+        boolean isRetryDue = (double) (System.nanoTime() - newest.startedAt()) > retryAfter;
+        Optional<Login> chosen = logins.stream()
+                .filter(login -> login.result().isDone())
+                .findFirst()
+                .or(() -> isRetryDue ? Optional.empty() : Optional.of(newest));
+        chosen.ifPresent(login -> remove(target, login));
+        return chosen;
+    }
+
+    private synchronized void release(Target target, Login login) {
+        if (!login.wire().isConnected()) {
+            // The server has not seen this connection, so it counts no error.
+            login.wire().cut();
+            return;
+        }
+        List<Login> logins = unclaimed.computeIfAbsent(target, t -> new ArrayList<>());
+        logins.add(login);
+        logins.sort(Comparator.comparingLong(Login::startedAt));
+        if (!login.wasReleased().getAndSet(true)) {
+            login.wire().keepAliveOften();
+            var unused = login.result()
+                    .whenCompleteAsync(
+                            (line, error) -> {
+                                if (remove(target, login) && error == null) {
+                                    line.close();
+                                }
+                            },
+                            CompletableFuture.delayedExecutor(
+                                    UNCLAIMED_LIFETIME.toMillis(), TimeUnit.MILLISECONDS, threads));
+        }
+    }
+
+    private synchronized boolean remove(Target target, Login login) {
+        List<Login> logins = unclaimed.get(target);
+        if (logins == null || !logins.remove(login)) {
+            return false;
+        }
+        if (logins.isEmpty()) {
+            unclaimed.remove(target);
+        }
+        return true;
+    }
+}

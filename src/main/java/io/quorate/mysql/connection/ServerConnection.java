@@ -1,0 +1,231 @@
+package io.quorate.mysql.connection;
+
+import com.mysql.cj.jdbc.JdbcConnection;
+import com.mysql.cj.protocol.ServerSession;
+import io.quorate.mysql.binlog.BinlogDump;
+import io.quorate.mysql.binlog.RawEvent;
+import io.quorate.mysql.sql.Deadline;
+import io.quorate.mysql.sql.Failures;
+import io.quorate.mysql.sql.Row;
+import io.quorate.mysql.sql.Session;
+import java.sql.Connection;
+import java.sql.ResultSet;
+import java.sql.ResultSetMetaData;
+import java.sql.SQLException;
+import java.sql.Statement;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * One open connection. Used by one thread at a time, but for {@link #cut()}.
+ *
+ * <p>After anything but an error the server answered with, it is of no use any more.
+ */
+public final class ServerConnection implements Session {
+
+    private static final String SEPARATOR = "\n;\n";
+    /** Not an error of the server, which has positive numbers, nor of the connection. */
+    private static final int MISCOUNTED = -1;
+
+    /** The driver assumes autocommit whatever the server's default is. Chaining would open a transaction after COMMIT. */
+    private static final String SESSION_SETUP = "SET SESSION autocommit = 1, completion_type = 0";
+
+    private static final Duration MAX_ROUND_TRIP = Duration.ofMillis(500);
+
+    private final Connection connection;
+    private final Statement statement;
+    private final SocketTransport wire;
+    private final AbandonedStatements abandoned;
+    private final ServerSession state;
+    private final long connectionId;
+    private final boolean isThroughBackDoor;
+    private final long openedAt = System.nanoTime();
+    private int silenceMillis;
+    private Duration readLimit = Duration.ZERO;
+    private Duration roundTrip = MAX_ROUND_TRIP;
+
+    /** Sets up the session; {@link #limitReads} must follow. */
+    ServerConnection(
+            Connection connection, SocketTransport wire, AbandonedStatements abandoned, boolean isThroughBackDoor)
+            throws SQLException {
+        this.isThroughBackDoor = isThroughBackDoor;
+        this.abandoned = abandoned;
+        this.connection = connection;
+        this.wire = wire;
+        this.statement = connection.createStatement();
+        JdbcConnection driver = connection.unwrap(JdbcConnection.class);
+        this.state = driver.getSession().getServerSession();
+        this.connectionId = driver.getSession().getThreadId();
+        setUp(SESSION_SETUP);
+    }
+
+    /** A binlog server may reject these statements; it has no transactions. */
+    private void setUp(String sql) throws SQLException {
+        long began = System.nanoTime();
+        try {
+            statement.execute(sql);
+        } catch (SQLException e) {
+            if (!Failures.leavesLineUsable(e)) {
+                throw e;
+            }
+        }
+        measure(began);
+    }
+
+    /** Rolls back a transaction that a configured query left open. Otherwise sends nothing. */
+    void endTransaction() throws SQLException {
+        if (state.inTransactionOnServer()) {
+            setUp("ROLLBACK AND NO CHAIN" + SEPARATOR + SESSION_SETUP);
+        }
+    }
+
+    /** @param limit how long the server may be silent within an answer */
+    void limitReads(Duration limit) {
+        readLimit = limit;
+    }
+
+    private void measure(long began) {
+        roundTrip = Deadline.shorter(roundTrip, Duration.ofNanos(System.nanoTime() - began));
+    }
+
+    /** The fastest exchange on this connection: an estimate of the network's round-trip time. */
+    Duration roundTrip() {
+        return roundTrip;
+    }
+
+    PendingIo pendingIo() {
+        return new PendingIo(wire::cut, wire::silence);
+    }
+
+    @Override
+    public List<String> blockedStatements() throws SQLException {
+        return abandoned.running(this);
+    }
+
+    /** Sets how long the server may be silent; the socket below is told, nothing is sent. */
+    private void limitSilence(Duration limit) throws SQLException {
+        int millis = (int) Math.max(1, Math.min(Integer.MAX_VALUE, limit.toMillis()));
+        if (millis != silenceMillis) {
+            connection.setNetworkTimeout(Runnable::run, millis);
+            silenceMillis = millis;
+        }
+    }
+
+    /**
+     * The protocol's own ping: one packet there, one back. The limit is not handed to the driver's ping, which loses the
+     * reason of a failure when it restores the former limit on a socket that is gone.
+     */
+    public void ping(Duration limit) throws SQLException {
+        limitSilence(limit);
+        long began = System.nanoTime();
+        connection.unwrap(JdbcConnection.class).pingInternal(true, 0);
+        measure(began);
+    }
+
+    @Override
+    public List<Row> ask(String sql) throws SQLException {
+        List<List<Row>> answers = answers(List.of(sql));
+        return answers.isEmpty() ? List.of() : answers.get(0);
+    }
+
+    @Override
+    public List<List<Row>> askAll(List<String> statements) throws SQLException {
+        List<List<Row>> answers = answers(statements);
+        if (answers.size() != statements.size()) {
+            String message = "%d answers to %d statements".formatted(answers.size(), statements.size());
+            throw new SQLException(message, "HY000", MISCOUNTED);
+        }
+        return answers;
+    }
+
+    /** After a reader that had enough, the next call begins with a new connection. */
+    @Override
+    public void dump(String file, long position, Predicate<RawEvent> reader) throws SQLException {
+        limitSilence(readLimit);
+        if (!BinlogDump.run(connection, file, position, reader)) {
+            cut();
+        }
+    }
+
+    private List<List<Row>> answers(List<String> statements) throws SQLException {
+        long began = System.nanoTime();
+        try {
+            List<List<Row>> answers = execute(String.join(SEPARATOR, statements));
+            measure(began);
+            return answers;
+        } catch (SQLException | RuntimeException e) {
+            if (!(e instanceof SQLException sql && Failures.leavesLineUsable(sql))) {
+                abandoned.add(connectionId, statements);
+            }
+            throw e;
+        }
+    }
+
+    private List<List<Row>> execute(String sql) throws SQLException {
+        limitSilence(readLimit.plus(roundTrip));
+        List<List<Row>> answers = new ArrayList<>();
+        boolean isResultSet = statement.execute(sql);
+        while (isResultSet || statement.getUpdateCount() != -1) {
+            answers.add(isResultSet ? rows() : List.of());
+            isResultSet = statement.getMoreResults();
+        }
+        return answers;
+    }
+
+    private List<Row> rows() throws SQLException {
+        try (ResultSet rows = statement.getResultSet()) {
+            ResultSetMetaData header = rows.getMetaData();
+            int width = header.getColumnCount();
+            Map<String, Integer> columns = new HashMap<>(width * 2);
+            for (int i = 0; i < width; i++) {
+                columns.putIfAbsent(label(header, i + 1), i);
+            }
+            List<Row> all = new ArrayList<>();
+            while (rows.next()) {
+                @Nullable String[] values = new String[width];
+                for (int i = 0; i < width; i++) {
+                    values[i] = rows.getString(i + 1);
+                }
+                all.add(new Row(columns, values));
+            }
+            return all;
+        }
+    }
+
+    /** MariaDB gives a column that is an empty text no name at all. */
+    private static String label(ResultSetMetaData header, int column) throws SQLException {
+        String label = header.getColumnLabel(column);
+        return label == null ? "" : label.toLowerCase(Locale.ROOT);
+    }
+
+    @Override
+    public boolean isThroughBackDoor() {
+        return isThroughBackDoor;
+    }
+
+    boolean isOlderThan(Duration age) {
+        return System.nanoTime() - openedAt > age.toNanos();
+    }
+
+    /** Ends it at once, from any thread; whoever waits on it gets an error. */
+    void cut() {
+        wire.cut();
+    }
+
+    /** Says goodbye to the server, so that it does not note an aborted client. */
+    public void close() {
+        try {
+            connection.close();
+        } catch (SQLException e) {
+            // Goodbye or not, the socket below is closed next.
+            wire.cut();
+        }
+        wire.cut();
+    }
+}

@@ -1,0 +1,142 @@
+package io.quorate.mysql.connection;
+
+import java.io.IOException;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.net.Socket;
+import java.net.SocketException;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import javax.net.ssl.SSLContext;
+import javax.net.ssl.SSLParameters;
+import javax.net.ssl.SSLSocket;
+import jdk.net.ExtendedSocketOptions;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The socket below one connection: where to, and with which trust. It exists apart from the driver's connection so that
+ * any thread can cut it at any time, also while the driver is still shaking hands and hands out no connection yet.
+ */
+final class SocketTransport {
+
+    private static final int MAX_KEEPALIVES = 120;
+
+    private final String host;
+    private final int port;
+    private final List<InetAddress> addresses;
+    private final int connectTimeoutMillis;
+    private final Optional<Trust> trust;
+    private final Optional<InetAddress> bindAddress;
+
+    private @Nullable TimedSocket socket;
+    private boolean isCut;
+
+    /** @param addresses what the host resolved to, tried in this order */
+    SocketTransport(
+            String host,
+            int port,
+            List<InetAddress> addresses,
+            int connectTimeoutMillis,
+            Optional<Trust> trust,
+            Optional<InetAddress> bindAddress) {
+        this.host = host;
+        this.port = port;
+        this.addresses = List.copyOf(addresses);
+        this.connectTimeoutMillis = connectTimeoutMillis;
+        this.trust = trust;
+        this.bindAddress = bindAddress;
+    }
+
+    /** How to encrypt. */
+    record Trust(SSLContext context, boolean checksName) {}
+
+    /** Opens the TCP connection to the first address that accepts one. */
+    Socket connect() throws IOException {
+        IOException failure = new SocketException("No address");
+        for (InetAddress address : addresses) {
+            try {
+                return connect(address);
+            } catch (IOException e) {
+                failure = e;
+            }
+        }
+        throw failure;
+    }
+
+    private Socket connect(InetAddress address) throws IOException {
+        TimedSocket opened = new TimedSocket();
+        keep(opened);
+        opened.setTcpNoDelay(true);
+        opened.setKeepAlive(true);
+        if (bindAddress.isPresent() && bindAddress.get().getAddress().length == address.getAddress().length) {
+            opened.bind(new InetSocketAddress(bindAddress.get(), 0));
+        }
+        opened.connect(new InetSocketAddress(address, port), connectTimeoutMillis);
+        return opened;
+    }
+
+    private synchronized void keep(TimedSocket opened) throws IOException {
+        socket = opened;
+        if (isCut) {
+            opened.close();
+            throw new SocketException("Broken off");
+        }
+    }
+
+    /** Wraps the open connection when the server has agreed to encrypt. */
+    Socket encrypt() throws IOException {
+        Trust agreed = trust.orElseThrow(() -> new SocketException("Encryption was not asked for"));
+        SSLSocket encrypted = (SSLSocket) agreed.context().getSocketFactory().createSocket(raw(), host, port, true);
+        SSLParameters parameters = encrypted.getSSLParameters();
+        if (agreed.checksName()) {
+            parameters.setEndpointIdentificationAlgorithm("HTTPS");
+        }
+        encrypted.setSSLParameters(parameters);
+        encrypted.startHandshake();
+        return encrypted;
+    }
+
+    private synchronized Socket raw() throws SocketException {
+        if (socket == null) {
+            throw new SocketException("Not connected");
+        }
+        return socket;
+    }
+
+    synchronized boolean isConnected() {
+        return socket != null && socket.isConnected();
+    }
+
+    /** How long the current connect or read has been waiting for the server. */
+    synchronized Duration silence() {
+        return socket == null ? Duration.ZERO : socket.silence();
+    }
+
+    /** Sends TCP keepalives every second, so that a read without a timeout ends when the host restarts. */
+    synchronized void keepAliveOften() {
+        if (socket == null || !socket.supportedOptions().contains(ExtendedSocketOptions.TCP_KEEPIDLE)) {
+            return;
+        }
+        try {
+            socket.setOption(ExtendedSocketOptions.TCP_KEEPCOUNT, MAX_KEEPALIVES);
+            socket.setOption(ExtendedSocketOptions.TCP_KEEPINTERVAL, 1);
+            socket.setOption(ExtendedSocketOptions.TCP_KEEPIDLE, 1);
+        } catch (IOException closed) {
+            // The reader gets the error.
+        }
+    }
+
+    /** Closes the TCP connection at once, whatever waits on it. */
+    synchronized void cut() {
+        isCut = true;
+        if (socket != null) {
+            try {
+                socket.close();
+            } catch (IOException e) {
+                // The descriptor is given up either way.
+                return;
+            }
+        }
+    }
+}

@@ -1,0 +1,49 @@
+package io.quorate.mysql.connection;
+
+import io.quorate.model.InstanceKey;
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.LongSupplier;
+import javax.net.ssl.SSLException;
+
+/**
+ * Spaces out TLS handshakes that keep failing, since each counts towards {@code max_connect_errors}. The pauses grow
+ * without a cap, so the default limit of 100 is never reached. Thread-safe.
+ */
+final class TlsBackoff {
+
+    private static final int IMMEDIATE_RETRIES = 3;
+    private static final double GROWTH = 1.25;
+
+    private final LongSupplier nanoTime;
+    private final Map<InstanceKey, Streak> streaks = new ConcurrentHashMap<>();
+
+    private record Streak(int count, long lastAt, String reason) {}
+
+    TlsBackoff(LongSupplier nanoTime) {
+        this.nanoTime = nanoTime;
+    }
+
+    /** Repeats the last failure if the next handshake is not due yet. */
+    void check(InstanceKey key) throws SSLException {
+        Streak streak = streaks.get(key);
+        if (streak == null || streak.count() <= IMMEDIATE_RETRIES) {
+            return;
+        }
+        double pauseSeconds = Math.pow(GROWTH, streak.count() - IMMEDIATE_RETRIES);
+        if ((nanoTime.getAsLong() - streak.lastAt()) / 1e9 < pauseSeconds) {
+            throw new SSLException(streak.reason() + " (attempts are " + Math.round(pauseSeconds)
+                    + " s apart to stay below max_connect_errors; restart the node to retry now)");
+        }
+    }
+
+    void failed(InstanceKey key, String reason) {
+        streaks.compute(
+                key, (k, last) -> new Streak(last == null ? 1 : last.count() + 1, nanoTime.getAsLong(), reason));
+    }
+
+    /** A successful login also resets the server's counter. */
+    void succeeded(InstanceKey key) {
+        streaks.remove(key);
+    }
+}

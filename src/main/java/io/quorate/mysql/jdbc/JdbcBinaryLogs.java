@@ -1,0 +1,152 @@
+package io.quorate.mysql.jdbc;
+
+import io.quorate.model.BinlogCoordinates;
+import io.quorate.model.gtid.GtidSet;
+import io.quorate.model.gtid.GtidSyntaxException;
+import io.quorate.mysql.BinaryLogFile;
+import io.quorate.mysql.BinaryLogs;
+import io.quorate.mysql.BinlogEvent;
+import io.quorate.mysql.binlog.RawEvent;
+import io.quorate.mysql.probe.ReplicaFinder;
+import io.quorate.mysql.sql.Calls;
+import io.quorate.mysql.sql.Row;
+import io.quorate.mysql.sql.ServerException;
+import io.quorate.mysql.sql.Session;
+import io.quorate.mysql.sql.SqlText;
+import java.sql.SQLException;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Predicate;
+
+/** Binary logs by statements; what differs between versions comes from the dialect. */
+final class JdbcBinaryLogs implements BinaryLogs {
+
+    /** {@code You are not using binary logging}. */
+    private static final int NO_BINARY_LOGGING = 1381;
+    /** The format description comes first, then what was executed before; MariaDB may start with its encryption. */
+    private static final int FIRST_EVENTS = 5;
+
+    /** {@code The server is running with the --read-only option}. */
+    private static final int READ_ONLY = 1290;
+
+    private static final int MOST_SECONDS_LOCKED = 3;
+
+    private final Calls calls;
+    private final ReplicationCommands operations;
+
+    JdbcBinaryLogs(Calls calls, ReplicationCommands operations) {
+        this.calls = calls;
+        this.operations = operations;
+    }
+
+    @Override
+    public List<BinaryLogFile> list() throws ServerException {
+        return calls.call(JdbcBinaryLogs::list);
+    }
+
+    private static List<BinaryLogFile> list(Session session) throws SQLException {
+        try {
+            return session.ask("SHOW BINARY LOGS").stream()
+                    .map(row -> new BinaryLogFile(row.textOrEmpty("log_name"), row.numberOrZero("file_size")))
+                    .toList();
+        } catch (SQLException e) {
+            if (e.getErrorCode() == NO_BINARY_LOGGING) {
+                return List.of();
+            }
+            throw e;
+        }
+    }
+
+    @Override
+    public List<BinlogEvent> events(BinlogCoordinates from, String channel, int limit) throws ServerException {
+        return calls.call(session -> events(session, from, channel, limit));
+    }
+
+    private List<BinlogEvent> events(Session session, BinlogCoordinates from, String channel, int limit)
+            throws SQLException {
+        return operations.run(session, dialect -> dialect.events(from, channel, limit)).stream()
+                .map(row -> event(from, row))
+                .toList();
+    }
+
+    private static BinlogEvent event(BinlogCoordinates from, Row row) {
+        return new BinlogEvent(
+                new BinlogCoordinates(from.file(), row.numberOrZero("pos"), from.kind()),
+                row.textOrEmpty("event_type"),
+                row.numberOrZero("server_id"),
+                row.numberOrZero("end_log_pos"),
+                row.textOrEmpty("info"));
+    }
+
+    @Override
+    public void replay(BinlogCoordinates from, Predicate<RawEvent> reader) throws ServerException {
+        calls.call(session -> {
+            // By the one name or the other: this reader knows of checksums, and looks for them by itself.
+            session.ask("SET @master_binlog_checksum = 'NONE', @source_binlog_checksum = 'NONE'");
+            session.dump(from.file(), from.position(), reader);
+            return true;
+        });
+    }
+
+    @Override
+    public Optional<GtidSet> previousGtids(String file) throws ServerException {
+        return calls.call(session -> events(session, BinlogCoordinates.binary(file, 0), "", FIRST_EVENTS).stream()
+                .flatMap(event -> previous(event).stream())
+                .findFirst());
+    }
+
+    /** {@code Previous_gtids} holds a set; MariaDB's {@code Gtid_list} one in brackets. */
+    private static Optional<GtidSet> previous(BinlogEvent event) {
+        String type = event.type();
+        if (!type.equalsIgnoreCase("Previous_gtids") && !type.equalsIgnoreCase("Gtid_list")) {
+            return Optional.empty();
+        }
+        String text = event.text().strip();
+        boolean hasBrackets = text.startsWith("[") && text.endsWith("]");
+        try {
+            return Optional.of(GtidSet.parse(hasBrackets ? text.substring(1, text.length() - 1) : text));
+        } catch (GtidSyntaxException e) {
+            return Optional.empty();
+        }
+    }
+
+    @Override
+    public void flush() throws ServerException {
+        calls.call(session -> session.ask("FLUSH BINARY LOGS"));
+    }
+
+    @Override
+    public void purgeTo(String file) throws ServerException {
+        calls.call(session -> session.ask("PURGE BINARY LOGS TO " + SqlText.quote(file)));
+    }
+
+    @Override
+    public List<String> readers() throws ServerException {
+        return calls.call(session -> operations.dumpThreads(session).stream()
+                .map(row -> ReplicaFinder.host(row.textOrEmpty("host")))
+                .toList());
+    }
+
+    @Override
+    public List<String> grants() throws ServerException {
+        return calls.call(session -> session.ask("SHOW GRANTS").stream()
+                .flatMap(row -> Row.firstOf(List.of(row)).stream())
+                .toList());
+    }
+
+    @Override
+    public void writeMarker(String statement) throws ServerException {
+        calls.call(session -> {
+            List<Row> closed = session.askAll(List.of(
+                            "SET SESSION lock_wait_timeout = " + MOST_SECONDS_LOCKED,
+                            "SELECT @@GLOBAL.read_only AS closed"))
+                    .get(1);
+            if (closed.stream()
+                    .anyMatch(row ->
+                            row.isYes("closed") || row.textOrEmpty("closed").startsWith("NO_LOCK"))) {
+                throw new SQLException("it is read-only", "HY000", READ_ONLY);
+            }
+            return session.ask(statement);
+        });
+    }
+}

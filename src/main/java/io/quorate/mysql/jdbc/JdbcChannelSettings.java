@@ -1,0 +1,140 @@
+package io.quorate.mysql.jdbc;
+
+import io.quorate.model.Secret;
+import io.quorate.model.ServerVersion;
+import io.quorate.mysql.ChannelOption;
+import io.quorate.mysql.ChannelSettings;
+import io.quorate.mysql.ReplicationCredentials;
+import io.quorate.mysql.sql.Calls;
+import io.quorate.mysql.sql.Failures;
+import io.quorate.mysql.sql.Row;
+import io.quorate.mysql.sql.ServerException;
+import io.quorate.mysql.sql.Session;
+import io.quorate.mysql.sql.SqlText;
+import java.sql.SQLException;
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+
+/** Settings of channels by statements. */
+final class JdbcChannelSettings implements ChannelSettings {
+
+    private static final String KEPT_BY_MYSQL = "SELECT user_name, user_password FROM mysql.slave_master_info"
+            + " WHERE user_name <> '' ORDER BY channel_name <> ";
+
+    private static final String MORE_OPTIONS = "SELECT * FROM performance_schema.replication_connection_configuration";
+
+    /** Errors that quote the statement: syntax, invalid characters, a string that is too long, an invalid value. */
+    private static final Set<Integer> QUOTING_ERRORS = Set.of(1064, 1300, 1470, 1525);
+    /** User, password, authority, certificate, key. */
+    private static final int COLUMNS = 5;
+
+    /** The host name that stands for no source; see {@link io.quorate.model.Instance#channel()}. */
+    private static final String NO_SOURCE = "_";
+
+    private final Calls calls;
+    private final ReplicationCommands operations;
+    private final String query;
+
+    /** @param query {@code ReplicationCredentialsQuery}; empty when not configured */
+    JdbcChannelSettings(Calls calls, ReplicationCommands operations, String query) {
+        this.calls = calls;
+        this.operations = operations;
+        this.query = SqlText.withoutTerminator(query);
+    }
+
+    @Override
+    public void setDelay(String channel, Duration delay) throws ServerException {
+        calls.call(session -> operations.run(session, dialect -> dialect.setDelay(channel, delay.toSeconds())));
+    }
+
+    @Override
+    public Optional<ReplicationCredentials> readCredentials(String channel) throws ServerException {
+        return calls.call(session -> readCredentials(session, channel));
+    }
+
+    private Optional<ReplicationCredentials> readCredentials(Session session, String channel) throws SQLException {
+        Optional<ReplicationCredentials> configured =
+                query.isEmpty() ? Optional.empty() : credentials(session.ask(query));
+        if (configured.isPresent() || operations.isMariaDb(session)) {
+            return configured;
+        }
+        return credentials(askIfPermitted(session, KEPT_BY_MYSQL + SqlText.quote(channel) + ", channel_name LIMIT 1"));
+    }
+
+    /** Columns go by their place: the query is the user's, who may call them anything. */
+    private static Optional<ReplicationCredentials> credentials(List<Row> rows) {
+        if (rows.isEmpty() || rows.get(0).first().orElse("").isEmpty()) {
+            return Optional.empty();
+        }
+        List<String> values = rows.get(0).texts(COLUMNS);
+        return Optional.of(new ReplicationCredentials(
+                values.get(0), Secret.of(values.get(1)), values.get(2), values.get(3), values.get(4)));
+    }
+
+    @Override
+    public void setCredentials(String channel, ReplicationCredentials credentials) throws ServerException {
+        calls.call(session -> {
+            try {
+                return SqlText.withEscapes(
+                        session,
+                        same -> operations.run(session, dialect -> dialect.setCredentials(channel, credentials)));
+            } catch (SQLException e) {
+                throw QUOTING_ERRORS.contains(e.getErrorCode())
+                        ? new SQLException(
+                                "The replication credentials were rejected; check their length and characters",
+                                e.getSQLState(),
+                                e.getErrorCode())
+                        : e;
+            }
+        });
+    }
+
+    @Override
+    public Map<ChannelOption, String> readOptions(String channel) throws ServerException {
+        return calls.call(session -> {
+            Map<ChannelOption, String> options = operations.statusOptions(session, channel);
+            if (!operations.isMariaDb(session)) {
+                options.putAll(ChannelOption.read(askIfPermitted(session, MORE_OPTIONS), channel));
+            }
+
+            return options;
+        });
+    }
+
+    private static List<Row> askIfPermitted(Session session, String sql) throws SQLException {
+        try {
+            return session.ask(sql);
+        } catch (SQLException e) {
+            if (Failures.isAccessDenied(e) || Failures.isUnknownToServer(e)) {
+                return List.of();
+            }
+            throw e;
+        }
+    }
+
+    @Override
+    public void adoptOptions(String channel, Map<ChannelOption, String> options) throws ServerException {
+        calls.call(session -> {
+            Map<ChannelOption, String> own = operations.statusOptions(session, channel);
+            ServerVersion version = operations.version(session);
+            Map<ChannelOption, String> wanted = new HashMap<>(options);
+            wanted.keySet()
+                    .removeIf(option -> option.isHostSpecific()
+                            || (option.isPath() && own.containsKey(option))
+                            || !option.existsIn(version));
+            if (own.isEmpty()) {
+                // Without a host, MySQL does not list the channel and MariaDB takes it for a duplicate of the default
+                // one.
+                wanted.put(ChannelOption.HOST, NO_SOURCE);
+            }
+            return wanted.isEmpty()
+                    ? List.of()
+                    : SqlText.withEscapes(
+                            session, same -> operations.run(session, dialect -> dialect.setOptions(channel, wanted)));
+        });
+    }
+}

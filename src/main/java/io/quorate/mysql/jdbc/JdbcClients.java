@@ -1,0 +1,166 @@
+package io.quorate.mysql.jdbc;
+
+import io.quorate.model.Blockage;
+import io.quorate.model.BusyClient;
+import io.quorate.mysql.Clients;
+import io.quorate.mysql.probe.BlockageReader;
+import io.quorate.mysql.sql.Calls;
+import io.quorate.mysql.sql.Failures;
+import io.quorate.mysql.sql.Row;
+import io.quorate.mysql.sql.ServerException;
+import io.quorate.mysql.sql.Session;
+import io.quorate.mysql.sql.SqlText;
+import java.sql.SQLException;
+import java.time.Duration;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+
+/** Connections and accounts by statements. */
+final class JdbcClients implements Clients {
+
+    private static final String TRANSACTIONS =
+            "SELECT p.id AS id, p.user AS user, p.host AS host, p.command AS command,"
+                    + " TIMESTAMPDIFF(SECOND, t.trx_started, NOW()) AS age"
+                    + " FROM information_schema.innodb_trx t"
+                    + " JOIN information_schema.processlist p ON p.id = t.trx_mysql_thread_id"
+                    + " WHERE t.trx_rows_modified > 0 AND t.trx_started <= NOW() - INTERVAL %d SECOND"
+                    + " AND p.user <> 'system user' ORDER BY age DESC LIMIT 20";
+
+    /** What writes, or may write, holds an intention at the top, for which closing waits. */
+    private static final String INTENTIONS =
+            "SELECT DISTINCT t.processlist_id AS id, t.processlist_user AS user, t.processlist_host AS host,"
+                    + " t.processlist_command AS command, t.processlist_time AS age"
+                    + " FROM performance_schema.metadata_locks l"
+                    + " JOIN performance_schema.threads t ON t.thread_id = l.owner_thread_id"
+                    + " WHERE l.object_type = 'GLOBAL' AND l.lock_type = 'INTENTION_EXCLUSIVE'"
+                    + " AND l.lock_status = 'GRANTED' AND t.type = 'FOREGROUND' LIMIT 20";
+
+    private static final String ACCOUNTS =
+            "SELECT COUNT(*) AS accounts, COALESCE(SUM(repl_slave_priv = 'Y'), 0) AS able"
+                    + " FROM mysql.user WHERE user = %s";
+
+    /** {@code Unknown thread id}: it has ended by itself. */
+    private static final int NO_SUCH_THREAD = 1094;
+
+    private static final String OTHERS = "SELECT id FROM information_schema.processlist"
+            + " WHERE user NOT IN ('system user', 'event_scheduler', 'unauthenticated user')"
+            + " AND command NOT IN ('Binlog Dump', 'Binlog Dump GTID', 'Daemon', 'Connect')"
+            + " AND user <> SUBSTRING_INDEX(USER(), '@', 1)";
+
+    /**
+     * MySQL waits for a "global read lock" or a "commit lock", MariaDB for a "backup lock". More statements may follow in
+     * the same request.
+     */
+    private static final String AWAITED_CLOSINGS = "SELECT id FROM information_schema.processlist"
+            + " WHERE info LIKE 'SET GLOBAL %read_only = 1%' AND state LIKE 'Waiting for % lock'";
+
+    private final Calls calls;
+    private final BlockageReader blockages;
+
+    JdbcClients(Calls calls, BlockageReader blockages) {
+        this.calls = calls;
+        this.blockages = blockages;
+    }
+
+    @Override
+    public Optional<Blockage> blockage(boolean hasBacklog) throws ServerException {
+        return blockages.read(hasBacklog);
+    }
+
+    @Override
+    public List<BusyClient> busy(Duration atLeast) throws ServerException {
+        return calls.call(session -> {
+            Map<Long, BusyClient> all = new LinkedHashMap<>();
+            intentions(session).stream()
+                    .map(row -> client(row, isIdle(row) ? BusyClient.Work.TABLE_LOCKS : BusyClient.Work.WRITES))
+                    .filter(client -> client.work() == BusyClient.Work.TABLE_LOCKS
+                            || client.since().compareTo(atLeast) >= 0)
+                    .forEach(client -> all.put(client.connectionId(), client));
+            session.ask(TRANSACTIONS.formatted(atLeast.toSeconds())).stream()
+                    .map(row -> client(row, isIdle(row) ? BusyClient.Work.IDLE_TRANSACTION : BusyClient.Work.WRITES))
+                    .forEach(client -> all.putIfAbsent(client.connectionId(), client));
+            return List.copyOf(all.values());
+        });
+    }
+
+    /** Between two statements nothing but {@code LOCK TABLES} keeps an intention. */
+    private static boolean isIdle(Row row) {
+        return row.textOrEmpty("command").equalsIgnoreCase("Sleep");
+    }
+
+    /** Old servers have no such table, others may not fill it. */
+    private static List<Row> intentions(Session session) throws SQLException {
+        try {
+            return session.ask(INTENTIONS);
+        } catch (SQLException e) {
+            if (Failures.isUnknownToServer(e) || isForbidden(e)) {
+                return List.of();
+            }
+            throw e;
+        }
+    }
+
+    private static BusyClient client(Row row, BusyClient.Work work) {
+        return new BusyClient(
+                row.numberOrZero("id"),
+                row.textOrEmpty("user") + "@" + row.textOrEmpty("host"),
+                work,
+                Duration.ofSeconds(Math.max(0, row.numberOrZero("age"))));
+    }
+
+    @Override
+    public void turnAway(boolean isWanted) throws ServerException {
+        calls.call(session -> session.ask("SET GLOBAL offline_mode = " + (isWanted ? 1 : 0)));
+    }
+
+    @Override
+    public int disconnect() throws ServerException {
+        return calls.call(session -> {
+            int ended = 0;
+            for (Row row : session.ask(OTHERS)) {
+                try {
+                    session.ask("KILL " + row.numberOrZero("id"));
+                    ended++;
+                } catch (SQLException e) {
+                    if (e.getErrorCode() != NO_SUCH_THREAD) {
+                        throw e;
+                    }
+                }
+            }
+            return ended;
+        });
+    }
+
+    @Override
+    public boolean isClosingAwaited() throws ServerException {
+        return calls.call(session -> !session.ask(AWAITED_CLOSINGS).isEmpty());
+    }
+
+    @Override
+    public Optional<Boolean> mayReplicate(String user) throws ServerException {
+        return calls.call(session -> mayReplicate(session, user));
+    }
+
+    private static Optional<Boolean> mayReplicate(Session session, String user) throws SQLException {
+        try {
+            return session.ask(ACCOUNTS.formatted(SqlText.quote(user))).stream()
+                    .findFirst()
+                    .map(row -> row.numberOrZero("able") > 0);
+        } catch (SQLException e) {
+            if (isForbidden(e)) {
+                return Optional.empty();
+            }
+            throw e;
+        }
+    }
+
+    /** Of a table, of a column, of a database, or for want of a privilege. */
+    private static boolean isForbidden(SQLException e) {
+        return switch (e.getErrorCode()) {
+            case 1044, 1142, 1143, 1227 -> true;
+            default -> false;
+        };
+    }
+}

@@ -1,0 +1,176 @@
+package io.quorate.mysql.jdbc;
+
+import io.quorate.model.Instance;
+import io.quorate.model.InstanceKey;
+import io.quorate.model.LastKnownServer;
+import io.quorate.model.ServerIdentity;
+import io.quorate.mysql.Accounts;
+import io.quorate.mysql.ServerGateway;
+import io.quorate.mysql.ServerGateways;
+import io.quorate.mysql.Settings;
+import io.quorate.mysql.WriteLine;
+import io.quorate.mysql.WriteTable;
+import io.quorate.mysql.connection.ConnectionFactory;
+import io.quorate.mysql.connection.ConnectionGuard;
+import io.quorate.mysql.connection.TlsContext;
+import io.quorate.mysql.connection.Watchdog;
+import io.quorate.mysql.resolve.Addresses;
+import io.quorate.mysql.resolve.HostnameResolver;
+import io.quorate.mysql.resolve.KnownPeers;
+import io.quorate.mysql.resolve.NameService;
+import io.quorate.mysql.resolve.RegisteredNames;
+import io.quorate.mysql.resolve.SourceIdentifier;
+import io.quorate.mysql.sql.ServerException;
+import java.time.Duration;
+import java.time.Instant;
+import java.time.InstantSource;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Supplier;
+import java.util.stream.Collectors;
+
+/** Lines over MySQL Connector/J, to all flavours. What they share: settings, trust, names, the watch on time. */
+public final class JdbcServerGateways implements ServerGateways {
+
+    /** Asking a server for a word takes no longer, or is given up. */
+    private static final Duration WORD_LIMIT = Duration.ofSeconds(2);
+
+    private final Settings settings;
+    private final Accounts accounts;
+    private final HostnameResolver resolver;
+    private final KnownPeers peers;
+    private final RegisteredNames registered;
+    private final ConnectionFactory opener;
+    private final Watchdog watchdog = new Watchdog();
+    private final Map<InstanceKey, ConnectLimit.Lowered> unrestored = new ConcurrentHashMap<>();
+
+    /** One account for all servers. */
+    public JdbcServerGateways(Settings settings, InstantSource clock) {
+        this(settings, key -> List.of(new Accounts.Account(settings.user(), settings.password())), clock);
+    }
+
+    /**
+     * @param accounts in place of that of the settings
+     * @param clock for the age of resolved names
+     */
+    public JdbcServerGateways(Settings settings, Accounts accounts, InstantSource clock) {
+        this(settings, accounts, Map::of, clock);
+    }
+
+    /**
+     * @param accounts in place of that of the settings
+     * @param registered names by which replicas are to know servers; asked often, on any thread
+     * @param clock for the age of resolved names
+     */
+    public JdbcServerGateways(
+            Settings settings,
+            Accounts accounts,
+            Supplier<? extends Map<InstanceKey, String>> registered,
+            InstantSource clock) {
+        this(settings, accounts, registered, new Addresses(), clock);
+    }
+
+    public JdbcServerGateways(
+            Settings settings,
+            Accounts accounts,
+            Supplier<? extends Map<InstanceKey, String>> registered,
+            NameService names,
+            InstantSource clock) {
+        this.settings = settings;
+        this.accounts = accounts;
+
+        this.resolver = new HostnameResolver(settings.names(), names, clock);
+        this.peers = new KnownPeers(resolver, registered, new SourceIdentifier(this::introduce, clock));
+        this.registered = new RegisteredNames(registered, this::identify);
+        this.opener = new ConnectionFactory(settings, accounts, names, new TlsContext(settings.tls()));
+    }
+
+    /** The names that servers report, made one. */
+    public HostnameResolver resolver() {
+        return resolver;
+    }
+
+    /** Notes the identity of a probed server, and returns what a later process needs to know of it. */
+    public LastKnownServer remember(Instance server, Instant seenAt) {
+        opener.lastKnown().identify(server.key(), ServerIdentity.of(server).id());
+        return LastKnownServer.of(server, seenAt, opener.lastKnown().of(server.key()), peers.aliasesOf(server.key()));
+    }
+
+    /** Takes over the addresses and names that an earlier process stored. */
+    public void restore(LastKnownServer server) {
+        LastKnownServer.Profile profile = server.profile();
+        opener.lastKnown()
+                .restore(server.key(), ServerIdentity.id(profile.serverUuid(), profile.serverId()), server.addresses());
+        peers.restore(server.key(), profile.serverUuid(), server.aliases());
+    }
+
+    @Override
+    public boolean isUnresolved(InstanceKey key) {
+        return opener.lastKnown().isUnresolved(key);
+    }
+
+    @Override
+    public ServerGateway forProbing(InstanceKey key) {
+        return gateway(
+                key, new Limits(settings.limits().probeRead(), settings.limits().probe()));
+    }
+
+    @Override
+    public ServerGateway forOperations(InstanceKey key) {
+        return gateway(
+                key,
+                new Limits(settings.limits().operationRead(), settings.limits().operationRead()));
+    }
+
+    @Override
+    public ServerGateway forLooking(InstanceKey key, Duration limit) {
+        return gateway(key, new Limits(limit, limit));
+    }
+
+    /** A line for trying whether the server can write; does not connect yet. */
+    public WriteLine forWriting(InstanceKey key, WriteTable table, Duration limit) {
+        return new JdbcWriteLine(new ConnectionGuard(key, opener, watchdog, limit, Duration.ZERO), limit, table);
+    }
+
+    /** What no two servers have in common, whatever their flavour. */
+    private String identify(InstanceKey key) throws ServerException {
+        return ask(key, "CONCAT_WS(' ', @@server_id, @@hostname, @@port, @@datadir)");
+    }
+
+    /** As {@link io.quorate.mysql.probe.ServerKeyResolver} has it, without a whole probe. */
+    private InstanceKey introduce(InstanceKey reachedBy) throws ServerException {
+        String name = switch (settings.names().own()) {
+            case AS_CONNECTED -> "";
+            case HOSTNAME -> ask(reachedBy, "@@hostname");
+            case REPORT_HOST -> ask(reachedBy, "@@report_host");
+        };
+        return name.isBlank() ? reachedBy : new InstanceKey(name.trim(), reachedBy.port());
+    }
+
+    private String ask(InstanceKey key, String expression) throws ServerException {
+        ConnectionGuard line = new ConnectionGuard(key, opener, watchdog, WORD_LIMIT, Duration.ZERO);
+        try {
+            return line.call(
+                    WORD_LIMIT,
+                    (open, deadline) -> open.ask("SELECT " + expression + " AS answer").stream()
+                            .map(row -> row.textOrEmpty("answer"))
+                            .collect(Collectors.joining()));
+        } finally {
+            line.close();
+        }
+    }
+
+    private ServerGateway gateway(InstanceKey key, Limits limits) {
+        ConnectionGuard switchboard = new ConnectionGuard(
+                key, opener, watchdog, limits.read(), settings.limits().connectionLifetime());
+        return new JdbcServerGateway(
+                switchboard, settings, accounts, peers, registered, new ConnectLimit(key, unrestored), limits.call());
+    }
+
+    /**
+     * @param read silence of the server
+     * @param call a whole call
+     */
+    private record Limits(Duration read, Duration call) {}
+}

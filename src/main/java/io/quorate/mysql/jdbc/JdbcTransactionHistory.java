@@ -1,0 +1,167 @@
+package io.quorate.mysql.jdbc;
+
+import io.quorate.model.ReplicationChannel;
+import io.quorate.model.ReplicationError;
+import io.quorate.model.gtid.Gtid;
+import io.quorate.model.gtid.GtidSet;
+import io.quorate.model.gtid.OracleGtidSet;
+import io.quorate.mysql.FailingTransaction;
+import io.quorate.mysql.TransactionHistory;
+import io.quorate.mysql.dialect.Dialect;
+import io.quorate.mysql.sql.Calls;
+import io.quorate.mysql.sql.Failures;
+import io.quorate.mysql.sql.Row;
+import io.quorate.mysql.sql.ServerException;
+import io.quorate.mysql.sql.Session;
+import java.sql.SQLException;
+import java.util.List;
+import java.util.Optional;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import org.jspecify.annotations.Nullable;
+
+/** The history of one server by statements. */
+public final class JdbcTransactionHistory implements TransactionHistory {
+
+    /** As in "Worker 1 failed executing transaction '…:5' at source log …". */
+    private static final Pattern IN_MESSAGE = Pattern.compile("transaction '([0-9a-fA-F-]{36}:[^']+)'");
+    /** As in "SET @@SESSION.GTID_NEXT= '…:5'". */
+    private static final Pattern IN_EVENT = Pattern.compile("GTID_NEXT\\s*=\\s*'([0-9a-fA-F-]{36}:[^']+)'");
+
+    private final Calls calls;
+    private final ReplicationCommands operations;
+    private final RelayLogDrain.StatusSource status;
+
+    /** @param status reads the present state over a session */
+    public JdbcTransactionHistory(Calls calls, ReplicationCommands operations, RelayLogDrain.StatusSource status) {
+        this.calls = calls;
+        this.operations = operations;
+        this.status = status;
+    }
+
+    @Override
+    public Optional<FailingTransaction> failing(String channel) throws ServerException {
+        return calls.call(session -> failing(session, channel));
+    }
+
+    private Optional<FailingTransaction> failing(Session session, String channel) throws SQLException {
+        Optional<ReplicationChannel> stopped = status.read(session)
+                .channel(channel)
+                .filter(c -> !c.sqlThread().isRunning() && c.sqlError().isPresent());
+        if (stopped.isEmpty()) {
+            return Optional.empty();
+        }
+        ReplicationError error = stopped.get().sqlError();
+        Optional<Gtid> gtid = failingGtid(session, stopped.get());
+        return Optional.of(new FailingTransaction(gtid, error.number(), error.message()));
+    }
+
+    /**
+     * The workers' table knows it, unless the performance schema is off. Then a message about a worker has it in its
+     * text; and an applier without workers stands before the transaction that it could not execute.
+     */
+    private Optional<Gtid> failingGtid(Session session, ReplicationChannel stopped) throws SQLException {
+        if (operations.isMariaDb(session)) {
+            return Optional.empty();
+        }
+        Optional<Gtid> told = operations.failingTransactions(session, stopped.name()).stream()
+                .flatMap(row -> gtid(row.textOrEmpty("gtid")).stream())
+                .findFirst();
+        if (told.isPresent()) {
+            return told;
+        }
+        Matcher inMessage = IN_MESSAGE.matcher(stopped.sqlError().message());
+        return inMessage.find() ? gtid(inMessage.group(1)) : nextInRelayLog(session, stopped);
+    }
+
+    private Optional<Gtid> nextInRelayLog(Session session, ReplicationChannel stopped) throws SQLException {
+        try {
+            List<Row> next =
+                    operations.run(session, dialect -> dialect.events(stopped.relayCoordinates(), stopped.name(), 1));
+            return next.stream()
+                    .filter(row -> row.textOrEmpty("event_type").equalsIgnoreCase("Gtid"))
+                    .map(row -> IN_EVENT.matcher(row.textOrEmpty("info")))
+                    .filter(Matcher::find)
+                    .flatMap(found -> gtid(found.group(1)).stream())
+                    .findFirst();
+        } catch (SQLException e) {
+            if (Failures.leavesLineUsable(e)) {
+                return Optional.empty();
+            }
+            throw e;
+        }
+    }
+
+    /** {@code ANONYMOUS} and '' are none. */
+    private static Optional<Gtid> gtid(String text) {
+        return OracleGtidSet.tryParse(text)
+                .filter(set -> set.count() == 1)
+                .flatMap(set -> set.explode(1))
+                .map(list -> list.get(0));
+    }
+
+    @Override
+    public void injectEmpty(Gtid gtid) throws ServerException {
+        calls.call(session -> injectEmpty(session, gtid));
+    }
+
+    private static boolean injectEmpty(Session session, Gtid gtid) throws SQLException {
+        session.ask("SET SESSION GTID_NEXT = '" + gtid + "'");
+        @Nullable SQLException failure = null;
+        try {
+            session.ask("BEGIN");
+            session.ask("COMMIT");
+        } catch (SQLException e) {
+            failure = e;
+        }
+        restoreNumbering(session, failure);
+        if (failure != null) {
+            throw failure;
+        }
+        return true;
+    }
+
+    /**
+     * A connection that keeps a fixed id would give it to whatever it commits next, so one that cannot be restored must
+     * not be used again; an error number would say that it can.
+     */
+    private static void restoreNumbering(Session session, @Nullable SQLException before) throws SQLException {
+        try {
+            if (before != null) {
+                session.ask("ROLLBACK");
+            }
+            session.ask("SET SESSION GTID_NEXT = 'AUTOMATIC'");
+        } catch (SQLException e) {
+            SQLException lost = new SQLException("GTID_NEXT cannot be restored: " + e.getMessage(), "08S01", e);
+            if (before != null) {
+                lost.addSuppressed(before);
+            }
+            throw lost;
+        }
+    }
+
+    @Override
+    public void skipNext(String channel) throws ServerException {
+        calls.call(session -> {
+            for (String statement : operations.dialect(session).skipNext(channel)) {
+                session.ask(statement);
+            }
+            return true;
+        });
+    }
+
+    @Override
+    public void reset() throws ServerException {
+        calls.call(session -> operations.run(session, Dialect::resetBinaryLogs));
+    }
+
+    @Override
+    public void setPurged(GtidSet set) throws ServerException {
+        calls.call(session -> session.ask("SET GLOBAL gtid_purged = '" + set.toLine() + "'"));
+    }
+
+    @Override
+    public void adoptOwnPosition() throws ServerException {
+        calls.call(session -> session.ask("SET GLOBAL gtid_slave_pos = @@GLOBAL.gtid_binlog_pos"));
+    }
+}

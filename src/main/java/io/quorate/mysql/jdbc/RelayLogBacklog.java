@@ -1,0 +1,133 @@
+package io.quorate.mysql.jdbc;
+
+import io.quorate.model.BinlogCoordinates;
+import io.quorate.mysql.sql.Row;
+import io.quorate.mysql.sql.Session;
+import java.sql.SQLException;
+import java.util.List;
+import java.util.Locale;
+import java.util.Optional;
+import java.util.Set;
+
+/**
+ * What a channel has received and not executed yet. A source that dies while it sends a transaction leaves the beginning of
+ * one there, which is never executed, and which does not count as received.
+ */
+final class RelayLogBacklog {
+
+    private static final int AT_A_TIME = 1_000;
+    /** More than that is not the beginning of one transaction, or it is one that nobody has the time to read. */
+    private static final int MOST_PAGES = 50;
+    /** So much is read in a moment. */
+    private static final int FEW_PAGES = 5;
+
+    private static final Set<String> ENDS = Set.of("xid", "xa_prepare", "transaction_payload");
+    private static final Set<String> ENDS_IN_WORDS = Set.of("COMMIT", "ROLLBACK");
+
+    private final ReplicationCommands operations;
+    private final String channel;
+
+    RelayLogBacklog(ReplicationCommands operations, String channel) {
+        this.operations = operations;
+        this.channel = channel;
+    }
+
+    /**
+     * Whether a whole transaction is left; also when that cannot be told.
+     *
+     * @param executed up to there, in the relay log
+     */
+    boolean holdsTransaction(Session session, BinlogCoordinates executed) throws SQLException {
+        boolean isInside = false;
+        Optional<BinlogCoordinates> from = Optional.of(executed).filter(at -> !at.isEmpty());
+        if (from.isEmpty()) {
+            return true;
+        }
+        for (int page = 0; page < MOST_PAGES; page++) {
+            List<Row> events = read(session, from.get());
+            for (Row event : page(events)) {
+                if (ends(event, isInside)) {
+                    return true;
+                }
+                isInside |= isBegin(event);
+            }
+            from = next(from.get(), events);
+            if (from.isEmpty()) {
+                return false;
+            }
+        }
+        return true;
+    }
+
+    /**
+     * Whether the log ends in the middle of a transaction; also when that cannot be told in a moment.
+     *
+     * @param executed up to there, in the relay log
+     */
+    boolean endsWithinTransaction(Session session, BinlogCoordinates executed) throws SQLException {
+        boolean isBegun = false;
+        boolean isInside = false;
+        Optional<BinlogCoordinates> from = Optional.of(executed).filter(at -> !at.isEmpty());
+        for (int page = 0; page < FEW_PAGES && from.isPresent(); page++) {
+            List<Row> events = read(session, from.get());
+            for (Row event : page(events)) {
+                boolean isEnd = ends(event, isInside);
+                isInside = !isEnd && (isInside || isBegin(event));
+                isBegun = !isEnd && (isBegun || isInside || isId(event));
+            }
+            from = next(from.get(), events);
+            if (from.isEmpty()) {
+                return isBegun;
+            }
+        }
+        return true;
+    }
+
+    private static List<Row> page(List<Row> events) {
+        return events.subList(0, Math.min(AT_A_TIME, events.size()));
+    }
+
+    private static boolean isBegin(Row event) {
+        return event.textOrEmpty("info").equals("BEGIN");
+    }
+
+    /** {@code Gtid}, {@code Gtid_tagged} or {@code Anonymous_Gtid}: the first event of each transaction. */
+    private static boolean isId(Row event) {
+        String type = event.textOrEmpty("event_type").toLowerCase(Locale.ROOT);
+        return type.startsWith("gtid") || type.equals("anonymous_gtid");
+    }
+
+    private List<Row> read(Session session, BinlogCoordinates from) throws SQLException {
+        return operations.run(session, dialect -> dialect.events(from, channel, AT_A_TIME + 1));
+    }
+
+    /** A statement by itself is a transaction, unless one was begun before. */
+    private static boolean ends(Row event, boolean isInside) {
+        String type = event.textOrEmpty("event_type").toLowerCase(Locale.ROOT);
+        String text = event.textOrEmpty("info");
+        boolean isStatement = type.equals("query") && !text.equals("BEGIN");
+        return ENDS.contains(type) || ENDS_IN_WORDS.contains(text) || (isStatement && !isInside);
+    }
+
+    /** Where to read on: behind the page, or in the file that its last event names; empty at the end. */
+    private static Optional<BinlogCoordinates> next(BinlogCoordinates from, List<Row> events) {
+        if (events.size() > AT_A_TIME) {
+            return Optional.of(
+                    BinlogCoordinates.relay(from.file(), events.get(AT_A_TIME).numberOrZero("pos")));
+        }
+        return events.isEmpty() ? Optional.empty() : following(from.file(), events.get(events.size() - 1));
+    }
+
+    private static Optional<BinlogCoordinates> following(String file, Row last) {
+        String named = last.textOrEmpty("info").replaceFirst(";pos=.*$", "");
+        boolean isRelayLog = last.textOrEmpty("event_type").equalsIgnoreCase("rotate")
+                && base(named).equals(base(file))
+                && !named.equals(file);
+        return isRelayLog ? Optional.of(BinlogCoordinates.relay(named, 4)) : Optional.empty();
+    }
+
+    private static String base(String file) {
+        int dot = file.lastIndexOf('.');
+        return dot < 0 ? file : file.substring(0, dot);
+    }
+}

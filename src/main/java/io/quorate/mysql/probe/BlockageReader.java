@@ -1,0 +1,127 @@
+package io.quorate.mysql.probe;
+
+import io.quorate.model.Blockage;
+import io.quorate.mysql.sql.Calls;
+import io.quorate.mysql.sql.Failures;
+import io.quorate.mysql.sql.Row;
+import io.quorate.mysql.sql.ServerException;
+import io.quorate.mysql.sql.Session;
+import io.quorate.mysql.sql.SqlText;
+import java.sql.SQLException;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Optional;
+
+/** Finds the locks and long transactions that block a replica. What the server or the account cannot show is skipped. */
+public final class BlockageReader {
+
+    /** Empty where metadata locks are not instrumented, which is the default before MySQL 8.0. */
+    static final String HELD_LOCKS = "SELECT DISTINCT object_type FROM performance_schema.metadata_locks"
+            + " WHERE lock_status = 'GRANTED' AND ((object_type IN ('GLOBAL', 'BACKUP LOCK') AND lock_type = 'SHARED')"
+            + " OR (object_type = 'TABLE' AND lock_type IN ('SHARED_READ_ONLY', 'SHARED_NO_READ_WRITE')))";
+
+    /** The time of a MySQL applier is the age of its event, so DDL counts as long as soon as it is seen twice. */
+    private static final String THREADS = "SELECT user, state FROM information_schema.processlist"
+            + " WHERE info LIKE 'STOP SLAVE%' OR info LIKE 'STOP REPLICA%' OR (user = 'system user'"
+            + " AND (state LIKE 'Waiting for %lock' OR state IN ('Waiting for table flush', 'Waiting for disk space',"
+            + " 'altering table', 'copy to tmp table')))";
+
+    /** An idle applier with an open transaction only lacks the end of it, and can be stopped. */
+    private static final String TRANSACTIONS = "SELECT t.trx_state AS state FROM information_schema.innodb_trx t"
+            + " JOIN information_schema.processlist p ON p.id = t.trx_mysql_thread_id WHERE p.user = 'system user'"
+            + " AND (t.trx_state = 'LOCK WAIT' OR (t.trx_started < NOW() - INTERVAL 2 SECOND"
+            + " AND p.state NOT LIKE 'Waiting for %' AND p.state NOT LIKE '%has read all relay log%'))"
+            + " ORDER BY t.trx_state = 'LOCK WAIT' DESC LIMIT 1";
+
+    private static final int LOCK_WAIT_TIMEOUT = 1205;
+
+    private final Calls calls;
+    private final ProbeScript script;
+    private final Runnable disconnect;
+
+    /** @param disconnect closes the connection that {@code calls} uses */
+    public BlockageReader(Calls calls, ProbeScript script, Runnable disconnect) {
+        this.calls = calls;
+        this.script = script;
+        this.disconnect = disconnect;
+    }
+
+    /** A finding is read twice, because short lock waits are normal. InnoDB caches its transaction list for 100 ms. */
+    public Optional<Blockage> read(boolean hasBacklog) throws ServerException {
+        if (readOnce(hasBacklog).isEmpty()) {
+            return Optional.empty();
+        }
+        calls.call(session -> session.ask("DO SLEEP(0.12)"));
+        return readOnce(hasBacklog);
+    }
+
+    private Optional<Blockage> readOnce(boolean hasBacklog) throws ServerException {
+        Optional<Blockage> applier = calls.call(session -> ofApplier(session, hasBacklog));
+        if (applier.isPresent()) {
+            return applier;
+        }
+        if (!calls.call(session -> script.introduce(session).version().isMariaDb())) {
+            return calls.call(session -> heldLock(askIfAllowed(session, HELD_LOCKS)));
+        }
+        return tryCommitLock();
+    }
+
+    private static Optional<Blockage> ofApplier(Session session, boolean hasBacklog) throws SQLException {
+        Optional<Blockage> found = askIfAllowed(session, THREADS).stream()
+                .map(BlockageReader::ofThread)
+                .min(Comparator.naturalOrder());
+        if (found.isPresent() || !hasBacklog) {
+            return found;
+        }
+        return Row.firstOf(askIfAllowed(session, TRANSACTIONS))
+                .map(state -> state.equals("LOCK WAIT") ? Blockage.APPLIER_WAITING : Blockage.LONG_TRANSACTION);
+    }
+
+    private static Blockage ofThread(Row thread) {
+        if (!thread.textOrEmpty("user").equals("system user")) {
+            return Blockage.STOP_PENDING;
+        }
+        return thread.textOrEmpty("state").startsWith("Waiting") ? Blockage.APPLIER_WAITING : Blockage.LONG_TRANSACTION;
+    }
+
+    /** @param rows of {@link #HELD_LOCKS} */
+    static Optional<Blockage> heldLock(List<Row> rows) {
+        return rows.stream()
+                .map(row -> switch (row.textOrEmpty("object_type")) {
+                    case "GLOBAL" -> Blockage.GLOBAL_READ_LOCK;
+                    case "BACKUP LOCK" -> Blockage.BACKUP_LOCK;
+                    default -> Blockage.TABLE_LOCK;
+                })
+                .min(Comparator.naturalOrder());
+    }
+
+    /**
+     * Stock MariaDB does not list metadata locks. Rolling back an empty XA transaction needs the commit lock, but no
+     * privilege, and writes nothing. After a failure only disconnecting ends that transaction.
+     */
+    private Optional<Blockage> tryCommitLock() throws ServerException {
+        String xid = SqlText.quote("quorate-" + System.nanoTime());
+        try {
+            calls.call(session -> session.askAll(List.of(
+                    "XA START " + xid, "XA END " + xid, "SET STATEMENT lock_wait_timeout = 0 FOR XA ROLLBACK " + xid)));
+            return Optional.empty();
+        } catch (ServerException e) {
+            disconnect.run();
+            if (e.errorNumber() == 0) {
+                throw e;
+            }
+            return e.errorNumber() == LOCK_WAIT_TIMEOUT ? Optional.of(Blockage.GLOBAL_READ_LOCK) : Optional.empty();
+        }
+    }
+
+    private static List<Row> askIfAllowed(Session session, String query) throws SQLException {
+        try {
+            return session.ask(query);
+        } catch (SQLException e) {
+            if (Failures.leavesLineUsable(e)) {
+                return List.of();
+            }
+            throw e;
+        }
+    }
+}

@@ -1,0 +1,75 @@
+package io.quorate.mysql.probe;
+
+import io.quorate.model.ScheduledEvents;
+import io.quorate.model.ScheduledEvents.Access;
+import io.quorate.model.ScheduledEvents.Event;
+import io.quorate.model.ScheduledEvents.Name;
+import io.quorate.model.ScheduledEvents.Scheduler;
+import io.quorate.model.ScheduledEvents.Status;
+import io.quorate.mysql.sql.Row;
+import java.util.Set;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/** Reads scheduled events from a probe. */
+public final class EventReader {
+
+    static final String QUERY = "SELECT event_schema, event_name, status, originator FROM information_schema.events";
+
+    private EventReader() {}
+
+    static ScheduledEvents read(ProbeRows reading) {
+        Set<String> held = globalPrivileges(reading);
+        boolean mayStart = !reading.version().isMariaDb() || held.contains("SUPER") || held.contains("ALL PRIVILEGES");
+        Scheduler scheduler = switch (reading.variables().textOrEmpty("event_scheduler")) {
+            case "ON" -> Scheduler.ON;
+            case "DISABLED" -> Scheduler.DISABLED;
+            default -> mayStart ? Scheduler.OFF : Scheduler.DISABLED;
+        };
+        long serverId = reading.variables().numberOrZero("server_id");
+        return new ScheduledEvents(
+                scheduler,
+                reading.answered(ProbeQuery.EVENTS) ? access(reading, held) : Access.HIDDEN,
+                reading.rows(ProbeQuery.EVENTS).stream()
+                        .map(row -> new Event(name(row), status(row, serverId)))
+                        .toList());
+    }
+
+    public static Name name(Row event) {
+        return new Name(event.textOrEmpty("event_schema"), event.textOrEmpty("event_name"));
+    }
+
+    private static Status status(Row event, long serverId) {
+        return switch (event.textOrEmpty("status")) {
+            case "ENABLED" -> Status.ENABLED;
+            case "DISABLED" -> Status.DISABLED;
+            default -> event.numberOrZero("originator") == serverId ? Status.HANDED_OVER : Status.DISABLED;
+        };
+    }
+
+    /** {@code SHOW GRANTS} includes the privileges of the session's active roles. */
+    private static Set<String> globalPrivileges(ProbeRows reading) {
+        return reading.rows(ProbeQuery.GRANTS).stream()
+                .flatMap(row -> row.first().stream())
+                .filter(grant -> grant.startsWith("GRANT ") && grant.contains(" ON *.* TO "))
+                .flatMap(grant -> Stream.of(grant.substring("GRANT ".length(), grant.indexOf(" ON *.* TO "))
+                        .split(",")))
+                .map(String::strip)
+                .collect(Collectors.toSet());
+    }
+
+    private static Access access(ProbeRows reading, Set<String> held) {
+        if (held.contains("ALL PRIVILEGES")) {
+            return Access.FULL;
+        }
+        if (!held.contains("EVENT")) {
+            return Access.HIDDEN;
+        }
+        boolean isSuperEnough =
+                !reading.version().isMariaDb() || !reading.version().isAtLeast(11, 0, 1);
+        boolean keepsDefiner =
+                Stream.of("SET_USER_ID", "SET_ANY_DEFINER", "SET USER").anyMatch(held::contains)
+                        || (isSuperEnough && held.contains("SUPER"));
+        return keepsDefiner ? Access.FULL : Access.READ;
+    }
+}

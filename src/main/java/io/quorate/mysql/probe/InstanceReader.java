@@ -1,0 +1,226 @@
+package io.quorate.mysql.probe;
+
+import io.quorate.model.BinaryLog;
+import io.quorate.model.BinlogCoordinates;
+import io.quorate.model.GtidState;
+import io.quorate.model.Hindrances;
+import io.quorate.model.Instance;
+import io.quorate.model.InstanceKey;
+import io.quorate.model.Place;
+import io.quorate.model.Privileges;
+import io.quorate.model.PromotionRule;
+import io.quorate.model.ReplicationChannel;
+import io.quorate.model.ReplicationLag;
+import io.quorate.model.UserPattern;
+import io.quorate.model.gtid.GtidSet;
+import io.quorate.model.gtid.MariaDbGtidSet;
+import io.quorate.mysql.Question;
+import io.quorate.mysql.ReplicationStatus;
+import io.quorate.mysql.Settings;
+import io.quorate.mysql.resolve.PeerNames;
+import io.quorate.mysql.sql.Row;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Optional;
+import java.util.SortedSet;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/** Makes an {@link Instance} of the answers of one probe. Used by one thread at a time. */
+public final class InstanceReader {
+
+    private final Settings.Probing settings;
+    private final PeerNames names;
+    private final GtidCache gtids = new GtidCache();
+
+    /** @param names what to make of the names that the server reports of others */
+    public InstanceReader(Settings.Probing settings, PeerNames names) {
+        this.settings = settings;
+        this.names = names;
+    }
+
+    /** @param key under which the server shall be known */
+    public Instance read(InstanceKey key, ProbeRows reading) {
+        Row variables = reading.variables();
+        List<ReplicationChannel> channels = channels(reading.rows(ProbeQuery.CHANNELS));
+        int priority = reading.answer(Question.SEMI_SYNC_PRIORITY)
+                .map(text -> (int) Row.parse(text).orElse(0))
+                .orElse(0);
+        return new Instance(
+                key,
+                text(reading, Question.INSTANCE_ALIAS),
+                variables.numberOrZero("server_id"),
+                variables.textOrEmpty("server_uuid"),
+                reading.version(),
+                reading.uptime(),
+                isReadOnly(reading),
+                variables.isYes("super_read_only") || isClosedForAll(variables),
+                binaryLog(reading),
+                gtid(variables),
+                channels,
+                lag(reading, channels),
+                SemiSyncReader.read(variables, reading.rows(ProbeQuery.SEMI_SYNC_STATUS), priority),
+                GroupReader.read(variables, reading.rows(ProbeQuery.GROUP), names::resolve),
+                replicas(key, reading),
+                place(key.host(), reading),
+                reading.answer(Question.PROMOTION_RULE)
+                        .map(word -> word.trim().toLowerCase(Locale.ROOT))
+                        .flatMap(PromotionRule::parse)
+                        .filter(rule -> rule != PromotionRule.MUST),
+                text(reading, Question.CLUSTER_ALIAS),
+                text(reading, Question.CLUSTER_DOMAIN),
+                reading.answer(Question.PSEUDO_GTID)
+                        .map(answer -> answer.trim().equals("1"))
+                        .orElse(false),
+                credentialsAvailable(reading),
+                hindrances(reading).withMissingPrivileges(missingPrivileges(reading)),
+                EventReader.read(reading));
+    }
+
+    private static Hindrances hindrances(ProbeRows reading) {
+        String waitsFor = reading.rows(ProbeQuery.WAITING_APPLIERS).stream()
+                .findFirst()
+                .map(row -> row.textOrEmpty("state"))
+                .orElse("");
+        return new Hindrances(
+                reading.refusesClients(), waitsFor, BlockageReader.heldLock(reading.rows(ProbeQuery.HELD_LOCKS)));
+    }
+
+    /** What an operation needs to know between two steps. */
+    public ReplicationStatus readStatus(Map<ProbeQuery, List<Row>> answers) {
+        Row variables = answers.getOrDefault(ProbeQuery.VARIABLES, List.of()).stream()
+                .findFirst()
+                .orElseGet(Row::of);
+        return new ReplicationStatus(
+                channels(answers.getOrDefault(ProbeQuery.CHANNELS, List.of())),
+                gtid(variables).executed(),
+                variables.isYes("read_only"),
+                variables.isYes("super_read_only"));
+    }
+
+    private List<ReplicationChannel> channels(List<Row> rows) {
+        return new ChannelReader(names, gtids).read(rows);
+    }
+
+    private static String text(ProbeRows reading, Question question) {
+        return reading.answer(question).orElse("");
+    }
+
+    private static boolean isReadOnly(ProbeRows reading) {
+        Row variables = reading.variables();
+        return reading.version().isBinlogServer()
+                || variables.isYes("read_only")
+                || variables.textOrEmpty("read_only").startsWith("NO_LOCK");
+    }
+
+    /** MariaDB 12 has no second variable but a value for it. */
+    private static boolean isClosedForAll(Row variables) {
+        return variables.textOrEmpty("read_only").equals("NO_LOCK_NO_ADMIN");
+    }
+
+    private static BinaryLog binaryLog(ProbeRows reading) {
+        Row variables = reading.variables();
+        Row end = reading.rows(ProbeQuery.BINLOG_POSITION).stream().findFirst().orElseGet(Row::of);
+        if (reading.version().isBinlogServer()) {
+            return new BinaryLog(true, true, "INHERIT", "", BinlogCoordinates.NONE);
+        }
+        return new BinaryLog(
+                variables.isYes("log_bin"),
+                variables.isYes("log_replica_updates", "log_slave_updates"),
+                variables.textOrEmpty("binlog_format"),
+                variables.textOrEmpty("binlog_row_image"),
+                BinlogCoordinates.binary(end.textOrEmpty("file"), end.numberOrZero("position")),
+                binlogFilter(end));
+    }
+
+    private GtidState gtid(Row variables) {
+        Optional<String> executed = variables.text("gtid_executed");
+        if (executed.isPresent()) {
+            return new GtidState(
+                    variables.textOrEmpty("gtid_mode"),
+                    gtids.parse("executed", executed.get()),
+                    variables.text("gtid_purged").flatMap(text -> gtids.parse("purged", text)),
+                    Optional.empty());
+        }
+        return new GtidState("", mariaDbExecuted(variables), Optional.empty(), Optional.empty());
+    }
+
+    /** The position together with the log's state: the state alone tells who wrote what after a split. */
+    private Optional<GtidSet> mariaDbExecuted(Row variables) {
+        Optional<GtidSet> position = variables
+                .text("gtid_current_pos")
+                .filter(text -> !text.isBlank())
+                .or(() -> variables.text("gtid_binlog_pos"))
+                .flatMap(text -> gtids.parseMariaDb("position", text));
+        GtidSet state = variables
+                .text("gtid_binlog_state")
+                .flatMap(text -> gtids.parseMariaDb("state", text))
+                .orElse(MariaDbGtidSet.empty());
+        return position.map(set -> set.union(state));
+    }
+
+    private static ReplicationLag lag(ProbeRows reading, List<ReplicationChannel> channels) {
+        Optional<ReplicationLag> asked = reading.answer(Question.LAG).flatMap(InstanceReader::seconds);
+        return asked.orElseGet(
+                () -> channels.stream().findFirst().map(ReplicationChannel::lag).orElse(ReplicationLag.UNKNOWN));
+    }
+
+    private static Optional<ReplicationLag> seconds(String text) {
+        try {
+            return Optional.of(ReplicationLag.ofSeconds((long) Double.parseDouble(text.trim())));
+        } catch (NumberFormatException e) {
+            return Optional.empty();
+        }
+    }
+
+    private SortedSet<InstanceKey> replicas(InstanceKey key, ProbeRows reading) {
+        ReplicaFinder finder = new ReplicaFinder(names::resolve, key.port(), settings.trustReplicaList());
+        SortedSet<InstanceKey> found = finder.find(
+                reading.rows(ProbeQuery.REPLICAS),
+                reading.answered(ProbeQuery.REPLICAS),
+                reading.rows(ProbeQuery.DUMP_THREADS));
+        for (Row node : reading.rows(ProbeQuery.NDB_NODES)) {
+            String host = ReplicaFinder.host(node.textOrEmpty("host"));
+            if (!host.isEmpty()) {
+                found.add(new InstanceKey(names.resolve(host), key.port()));
+            }
+        }
+        return found;
+    }
+
+    private Place place(String host, ProbeRows reading) {
+        return new Place(
+                place(host, settings.dataCenter(), reading.answer(Question.DATA_CENTER)),
+                place(host, settings.region(), reading.answer(Question.REGION)),
+                place(host, settings.environment(), reading.answer(Question.ENVIRONMENT)));
+    }
+
+    /** The query's answer wins over the pattern on the name. */
+    private static String place(String host, Optional<UserPattern> pattern, Optional<String> answer) {
+        if (answer.isPresent() || pattern.isEmpty()) {
+            return answer.orElse("");
+        }
+        return pattern.get().firstGroupIn(host).orElse("");
+    }
+
+    private boolean credentialsAvailable(ProbeRows reading) {
+        return settings.queries().containsKey(Question.REPLICATION_CREDENTIALS)
+                || reading.rows(ProbeQuery.CREDENTIALS).stream().anyMatch(row -> row.numberOrZero("available") > 0);
+    }
+
+    private static String binlogFilter(Row status) {
+        return Stream.of("binlog_do_db", "binlog_ignore_db")
+                .filter(column -> !status.textOrEmpty(column).isEmpty())
+                .map(column -> column + "=" + status.textOrEmpty(column))
+                .collect(Collectors.joining(" "));
+    }
+
+    /** Empty also when the grants were not read. */
+    private static List<String> missingPrivileges(ProbeRows reading) {
+        List<String> grants = reading.rows(ProbeQuery.GRANTS).stream()
+                .flatMap(row -> Row.firstOf(List.of(row)).stream())
+                .toList();
+        return grants.isEmpty() ? List.of() : Privileges.missing(grants, reading.version());
+    }
+}

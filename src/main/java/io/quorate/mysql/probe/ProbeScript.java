@@ -1,0 +1,308 @@
+package io.quorate.mysql.probe;
+
+import io.quorate.model.InstanceKey;
+import io.quorate.model.ServerVersion;
+import io.quorate.mysql.Settings;
+import io.quorate.mysql.connection.AdminInterface;
+import io.quorate.mysql.dialect.Dialect;
+import io.quorate.mysql.sql.Failures;
+import io.quorate.mysql.sql.Row;
+import io.quorate.mysql.sql.Session;
+import java.sql.SQLException;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.EnumMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.OptionalLong;
+import java.util.Set;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Asks one server all that a probe needs, and remembers what it learned on the way: which variables the server has,
+ * which form of a statement it knows, which parts it refuses.
+ *
+ * <p>Two round trips when all goes well: our own statements, then the configured queries, if any. If a statement fails
+ * the server drops the rest of its batch; then each is sent on its own, once, so that one refusal empties nothing else,
+ * and the refused one is left alone for a minute. Used by one thread at a time.
+ */
+public final class ProbeScript {
+
+    private static final Logger LOG = LoggerFactory.getLogger(ProbeScript.class);
+
+    /** Connections that may be left waiting for a statement that a probe cannot do without. */
+    private static final int MAX_BLOCKED = 3;
+
+    private final InstanceKey key;
+    private final Settings.Probing settings;
+    private final UserQueries userQueries;
+    private final Map<ProbeQuery, Integer> chosenForms = new EnumMap<>(ProbeQuery.class);
+    private final Map<ProbeQuery, Long> refusedAt = new EnumMap<>(ProbeQuery.class);
+    private final Map<ProbeQuery, List<Row>> seldomAnswers = new EnumMap<>(ProbeQuery.class);
+    private @Nullable ServerProfile profile;
+    private Map<ProbeQuery, List<String>> forms = Map.of();
+    private long seldomAskedAt;
+    private boolean isTold;
+    private boolean hasBacklog;
+    private boolean isReplica;
+    private boolean refusesClients;
+    private OptionalLong refusals = OptionalLong.empty();
+
+    /** @param key for messages */
+    public ProbeScript(InstanceKey key, Settings.Probing settings) {
+        this.key = key;
+        this.settings = settings;
+        this.userQueries = new UserQueries(key, settings.queries());
+    }
+
+    /** Forgets what belonged to the former connection: the server behind the address may be another version now. */
+    public void forget() {
+        profile = null;
+        chosenForms.clear();
+        refusedAt.clear();
+        seldomAnswers.clear();
+    }
+
+    /** Learns the version and what the server has, if not known yet; one round trip. */
+    public ServerProfile introduce(Session session) throws SQLException {
+        ServerProfile known = profile;
+        if (known != null) {
+            return known;
+        }
+        ServerProfile learned = settings.skipMaxScaleCheck() ? learn(session) : learnOrBinlogServer(session);
+        adopt(learned);
+        isTold = true;
+        return learned;
+    }
+
+    /** Learns it anew: plugins bring variables while the server runs. */
+    public ServerProfile introduceAgain(Session session) throws SQLException {
+        ServerProfile learned = learn(session);
+        adopt(learned);
+        return learned;
+    }
+
+    private static ServerProfile learn(Session session) throws SQLException {
+        List<List<Row>> answers = session.askAll(List.of(
+                "SELECT @@global.version AS version, @@global.version_comment AS version_comment",
+                Variables.namesStatement()));
+        Row version = answers.get(0).get(0);
+        return ServerProfile.of(
+                ServerVersion.parse(version.textOrEmpty("version"), version.textOrEmpty("version_comment")),
+                answers.get(1));
+    }
+
+    /** MaxScale's binlog router answers few statements; which one it is stands in a variable of its own. */
+    private static ServerProfile learnOrBinlogServer(Session session) throws SQLException {
+        for (Row row : session.ask("SHOW VARIABLES LIKE 'maxscale%'")) {
+            if (row.textOrEmpty("variable_name").equalsIgnoreCase("maxscale_version")) {
+                ServerVersion version = ServerVersion.parse(row.textOrEmpty("value") + "-maxscale", "");
+                return new ServerProfile(version, Set.of("server_id", "server_uuid"), false, Optional.empty());
+            }
+        }
+        return learn(session);
+    }
+
+    private void adopt(ServerProfile learned) {
+        profile = learned;
+        forms = learned.statements(Dialect.of(learned.version()));
+    }
+
+    /** Whether the server had told its variables when the last run ended, be it in failure. */
+    public boolean isTold() {
+        return isTold;
+    }
+
+    /** A probe's answers. */
+    public ProbeRows run(Session session) throws SQLException {
+        isTold = false;
+        List<String> blocked = blocked(session);
+        ServerProfile current = introduce(session);
+        boolean asksSeldom = seldomAnswers.isEmpty() || isOver(seldomAskedAt);
+        List<ProbeQuery> parts = new ArrayList<>();
+        for (ProbeQuery part : ProbeQuery.values()) {
+            boolean isDue = part == ProbeQuery.WAITING_APPLIERS ? hasBacklog : asksSeldom || !part.isSeldom();
+            isDue |= part == ProbeQuery.GRANTS && isReplica;
+            if (forms.containsKey(part) && !isRefused(part) && isDue && (part != ProbeQuery.HELD_LOCKS || isReplica)) {
+                parts.add(part);
+            }
+        }
+        // A rotation that waits for semi-sync holds the binary log's mutex; the other parts show that wait.
+        boolean isBinlogBlocked =
+                parts.removeIf(part -> part == ProbeQuery.BINLOG_POSITION && blocked.contains(form(part)));
+        requireUnblocked(parts.stream().map(this::form).toList(), blocked);
+        Map<ProbeQuery, List<Row>> answers = ask(session, parts);
+        isTold = true;
+        if (isBinlogBlocked
+                && SemiSyncReader.read(Row.of(), answers.getOrDefault(ProbeQuery.SEMI_SYNC_STATUS, List.of()), 0)
+                                .waitingCommits()
+                        == 0) {
+            throw Failures.blocked(form(ProbeQuery.BINLOG_POSITION)
+                    + " is blocked, and not by semi-sync; check the disk and the process list");
+        }
+        if (asksSeldom) {
+            keepSeldom(current, answers);
+        }
+        seldomAnswers.forEach(answers::putIfAbsent);
+        isReplica = !answers.getOrDefault(ProbeQuery.CHANNELS, List.of()).isEmpty();
+        hasBacklog =
+                answers.getOrDefault(ProbeQuery.CHANNELS, List.of()).stream().anyMatch(ProbeScript::hasBacklog);
+        if (hasBacklog && !parts.contains(ProbeQuery.WAITING_APPLIERS)) {
+            answers.putAll(askWhyBehind(session, blocked));
+        }
+        return new ProbeRows(
+                current.version(),
+                answers,
+                userQueries.ask(session, blocked),
+                uptime(),
+                refusesClients || session.isThroughBackDoor());
+    }
+
+    /** A new backlog is explained in the same probe, or readiness could name a locked replica until the next one. */
+    private Map<ProbeQuery, List<Row>> askWhyBehind(Session session, List<String> blocked) throws SQLException {
+        ProbeQuery part = ProbeQuery.WAITING_APPLIERS;
+        return forms.containsKey(part) && !isRefused(part) && !blocked.contains(form(part))
+                ? ask(session, List.of(part))
+                : Map.of();
+    }
+
+    private List<String> blocked(Session session) throws SQLException {
+        List<String> blocked = session.blockedStatements();
+        requireUnblocked(List.of(Variables.namesStatement()), blocked);
+        return blocked;
+    }
+
+    private void requireUnblocked(List<String> statements, List<String> blocked) throws SQLException {
+        for (String statement : statements) {
+            if (Collections.frequency(blocked, statement) >= MAX_BLOCKED) {
+                isTold = true;
+                throw Failures.blocked(MAX_BLOCKED
+                        + " earlier connections are still waiting for this statement; check the process list: "
+                        + statement.substring(0, Math.min(60, statement.length())));
+            }
+        }
+    }
+
+    /** Whether something was received and is not executed yet. */
+    private static boolean hasBacklog(Row channel) {
+        return channel.numberOrZero("read_source_log_pos", "read_master_log_pos")
+                        != channel.numberOrZero("exec_source_log_pos", "exec_master_log_pos")
+                || !channel.textOrEmpty("source_log_file", "master_log_file")
+                        .equals(channel.textOrEmpty("relay_source_log_file", "relay_master_log_file"));
+    }
+
+    /** Where the server takes administrators when it takes nobody else, as far as it was asked. */
+    public Optional<AdminInterface> backDoor() {
+        ServerProfile known = profile;
+        return known == null ? Optional.empty() : known.backDoor();
+    }
+
+    /** The channels and the executed set alone; one round trip once introduced. */
+    public Map<ProbeQuery, List<Row>> readStatus(Session session) throws SQLException {
+        List<String> blocked = blocked(session);
+        introduce(session);
+        requireUnblocked(List.of(form(ProbeQuery.VARIABLES), form(ProbeQuery.CHANNELS)), blocked);
+        return ask(session, List.of(ProbeQuery.VARIABLES, ProbeQuery.CHANNELS));
+    }
+
+    private Map<ProbeQuery, List<Row>> ask(Session session, List<ProbeQuery> parts) throws SQLException {
+        Map<ProbeQuery, List<Row>> answers = new EnumMap<>(ProbeQuery.class);
+        try {
+            List<List<Row>> all = session.askAll(parts.stream().map(this::form).toList());
+            for (int i = 0; i < parts.size(); i++) {
+                answers.put(parts.get(i), all.get(i));
+            }
+        } catch (SQLException e) {
+            if (!Failures.leavesLineUsable(e)) {
+                throw e;
+            }
+            askOneByOne(session, parts, answers);
+        }
+        return answers;
+    }
+
+    private void askOneByOne(Session session, List<ProbeQuery> parts, Map<ProbeQuery, List<Row>> answers)
+            throws SQLException {
+        for (ProbeQuery part : parts) {
+            try {
+                answers.put(part, askInAnyForm(session, part));
+                isTold = true;
+            } catch (SQLException e) {
+                if (part.isRequired() || !Failures.leavesLineUsable(e)) {
+                    throw e;
+                }
+                if (refusedAt.put(part, System.nanoTime()) == null) {
+                    LOG.warn("[{}] does not tell [{}], which stays unknown: [{}]", key, part, e.getMessage());
+                }
+            }
+        }
+    }
+
+    private List<Row> askInAnyForm(Session session, ProbeQuery part) throws SQLException {
+        try {
+            return session.ask(form(part));
+        } catch (SQLException e) {
+            if (!Failures.isUnknownToServer(e)) {
+                throw e;
+            }
+            if (part == ProbeQuery.VARIABLES) {
+                adopt(learn(session));
+            } else if (chosenForms.merge(part, 1, Integer::sum)
+                    >= forms.getOrDefault(part, List.of()).size()) {
+                chosenForms.remove(part);
+                throw e;
+            }
+            return session.ask(form(part));
+        }
+    }
+
+    private String form(ProbeQuery part) {
+        return forms.getOrDefault(part, List.of()).get(chosenForms.getOrDefault(part, 0));
+    }
+
+    private boolean isRefused(ProbeQuery part) {
+        Long at = refusedAt.get(part);
+        return at != null && !isOver(at);
+    }
+
+    private static boolean isOver(long since) {
+        return System.nanoTime() - since > ServerProfile.seldom().toNanos();
+    }
+
+    private void keepSeldom(ServerProfile current, Map<ProbeQuery, List<Row>> answers) {
+        seldomAskedAt = System.nanoTime();
+        for (ProbeQuery part : ProbeQuery.values()) {
+            List<Row> rows = answers.get(part);
+            if (part.isSeldom() && rows != null) {
+                seldomAnswers.put(part, rows);
+            }
+        }
+        countRefusals(answers.getOrDefault(ProbeQuery.REFUSALS, List.of()));
+        List<Row> names = answers.get(ProbeQuery.VARIABLE_NAMES);
+        if (names != null && !ServerProfile.of(current.version(), names).equals(current)) {
+            adopt(ServerProfile.of(current.version(), names));
+        }
+    }
+
+    /** The counter begins anew when the server does. */
+    private void countRefusals(List<Row> rows) {
+        if (!rows.isEmpty()) {
+            long now = rows.get(0).numberOrZero("value");
+            refusesClients = refusals.isPresent() && now > refusals.getAsLong();
+            refusals = OptionalLong.of(now);
+        }
+    }
+
+    /** As last told, plus the time since; a restart would have cost the connection. */
+    private Duration uptime() {
+        List<Row> rows = seldomAnswers.getOrDefault(ProbeQuery.UPTIME, List.of());
+        long told = rows.isEmpty() ? 0 : rows.get(0).numberOrZero("value");
+        return rows.isEmpty()
+                ? Duration.ZERO
+                : Duration.ofSeconds(told + (System.nanoTime() - seldomAskedAt) / 1_000_000_000);
+    }
+}

@@ -1,0 +1,98 @@
+package io.quorate.mysql.probe;
+
+import io.quorate.model.ServerVersion;
+import io.quorate.mysql.connection.AdminInterface;
+import io.quorate.mysql.dialect.Dialect;
+import io.quorate.mysql.sql.Row;
+import java.time.Duration;
+import java.util.EnumMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+
+/**
+ * What was learned of a server when a connection was made: enough to know which statements to send.
+ *
+ * @param variables names of those of {@link Variables#USED} that it has
+ * @param hasPerformanceSchema whether that schema is switched on; its tables exist, and are empty, when it is off
+ * @param backDoor where it takes administrators when it takes nobody else
+ */
+public record ServerProfile(
+        ServerVersion version, Set<String> variables, boolean hasPerformanceSchema, Optional<AdminInterface> backDoor) {
+
+    private static final String GROUP =
+            "SELECT member_id, member_host, member_port, member_state%s FROM performance_schema.replication_group_members";
+    private static final String CREDENTIALS =
+            "SELECT COUNT(*) AS available FROM mysql.slave_master_info WHERE user_name != ''";
+    private static final String NDB_NODES =
+            "SELECT SUBSTRING(service_uri, 9) AS host FROM ndbinfo.processes WHERE process_name = 'mysqld'";
+
+    public ServerProfile {
+        variables = Set.copyOf(variables);
+    }
+
+    /** @param rows of {@link Variables#namesStatement()} */
+    static ServerProfile of(ServerVersion version, List<Row> rows) {
+        boolean hasPerformanceSchema = rows.stream()
+                .anyMatch(row ->
+                        row.textOrEmpty("variable_name").equalsIgnoreCase("performance_schema") && row.isYes("value"));
+        return new ServerProfile(version, Variables.names(rows), hasPerformanceSchema, AdminInterface.in(rows));
+    }
+
+    public boolean has(String variable) {
+        return variables.contains(variable);
+    }
+
+    /** The waiting side of semi-synchronous replication under the name that the loaded plugin uses. */
+    public String semiSyncSourceVariable() {
+        return has("rpl_semi_sync_source_enabled") ? "rpl_semi_sync_source_enabled" : "rpl_semi_sync_master_enabled";
+    }
+
+    /** The acknowledging side, likewise. */
+    public String semiSyncReplicaVariable() {
+        return has("rpl_semi_sync_replica_enabled") ? "rpl_semi_sync_replica_enabled" : "rpl_semi_sync_slave_enabled";
+    }
+
+    /** The forms of each part that makes sense for this server, the likeliest first. */
+    Map<ProbeQuery, List<String>> statements(Dialect dialect) {
+        Map<ProbeQuery, List<String>> forms = new EnumMap<>(ProbeQuery.class);
+        forms.put(ProbeQuery.VARIABLES, List.of(Variables.valuesStatement(variables)));
+        forms.put(ProbeQuery.CHANNELS, dialect.replicationStatus());
+        forms.put(ProbeQuery.REPLICAS, dialect.replicaList());
+        if (version.isBinlogServer()) {
+            return forms;
+        }
+        forms.put(ProbeQuery.BINLOG_POSITION, dialect.binlogPosition());
+        forms.put(ProbeQuery.DUMP_THREADS, dialect.dumpThreads(hasPerformanceSchema));
+        forms.put(ProbeQuery.WAITING_APPLIERS, dialect.waitingAppliers());
+        if (hasPerformanceSchema && !version.isMariaDb() && version.isAtLeast(5, 7, 3)) {
+            forms.put(ProbeQuery.HELD_LOCKS, List.of(BlockageReader.HELD_LOCKS));
+        }
+        if (has(semiSyncSourceVariable()) || has(semiSyncReplicaVariable())) {
+            forms.put(ProbeQuery.SEMI_SYNC_STATUS, List.of("SHOW GLOBAL STATUS LIKE 'Rpl_semi_sync%'"));
+        }
+        if (has("group_replication_group_name")) {
+            forms.put(ProbeQuery.GROUP, List.of(GROUP.formatted(", member_role"), GROUP.formatted("")));
+        }
+        if (has("event_scheduler")) {
+            forms.put(ProbeQuery.EVENTS, List.of(EventReader.QUERY));
+        }
+        if (version.isNdb()) {
+            forms.put(ProbeQuery.NDB_NODES, List.of(NDB_NODES));
+        }
+        forms.put(ProbeQuery.UPTIME, List.of("SHOW GLOBAL STATUS LIKE 'Uptime'"));
+        forms.put(ProbeQuery.REFUSALS, List.of("SHOW GLOBAL STATUS LIKE 'Connection_errors_max_connections'"));
+        forms.put(ProbeQuery.GRANTS, List.of("SHOW GRANTS"));
+        forms.put(ProbeQuery.VARIABLE_NAMES, List.of(Variables.namesStatement()));
+        if (!version.isMariaDb()) {
+            forms.put(ProbeQuery.CREDENTIALS, List.of(CREDENTIALS));
+        }
+        return forms;
+    }
+
+    /** How long an answer to a {@linkplain ProbeQuery#isSeldom() seldom} part is used. */
+    static Duration seldom() {
+        return Duration.ofMinutes(1);
+    }
+}

@@ -1,0 +1,159 @@
+package io.quorate.mysql.resolve;
+
+import io.quorate.model.InstanceKey;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Supplier;
+
+/**
+ * Finds the server that a replica means by the name of its source. That may be an address, an alias that nobody has
+ * resolved lately, or a virtual name that has moved: a cluster must not fall apart over it. A name that was registered
+ * stands for its server; besides, the replica knows its source's UUID, and this node whose that is; where that does not
+ * help, as on MariaDB, the source is asked for its own name.
+ *
+ * <p>Safe for use by several threads.
+ */
+public final class KnownPeers implements PeerNames {
+
+    private final HostnameResolver resolver;
+    private final Supplier<? extends Map<InstanceKey, String>> registered;
+    private final SourceIdentifier introductions;
+    /** Of each server that was probed; empty text where it has none. */
+    private final Map<InstanceKey, String> uuids = new ConcurrentHashMap<>();
+    /** More than one where a server is known under several names, or where disks were copied. */
+    private final Map<String, Set<InstanceKey>> owners = new ConcurrentHashMap<>();
+
+    /** The source that each name in a connected channel stood for last. */
+    private final Map<InstanceKey, InstanceKey> sources = new ConcurrentHashMap<>();
+    /** The names that each source has had in channels. */
+    private final Map<InstanceKey, Set<InstanceKey>> aliases = new ConcurrentHashMap<>();
+
+    /** @param registered names by which replicas are to know servers */
+    public KnownPeers(
+            HostnameResolver resolver,
+            Supplier<? extends Map<InstanceKey, String>> registered,
+            SourceIdentifier introductions) {
+        this.resolver = resolver;
+        this.registered = registered;
+        this.introductions = introductions;
+    }
+
+    /** Notes that a server which was reached by one name calls itself by another. */
+    public void learn(InstanceKey reachedBy, InstanceKey own) {
+        resolver.learn(reachedBy.host(), own.host());
+    }
+
+    /**
+     * After a good probe.
+     *
+     * @param uuid empty where it has none of its own
+     */
+    public void met(InstanceKey key, String uuid) {
+        String before = uuids.put(key, uuid);
+        if (uuid.equals(before)) {
+            return;
+        }
+        if (before != null) {
+            owners.computeIfPresent(before, (same, all) -> without(all, key));
+        }
+        if (!uuid.isEmpty()) {
+            owners.merge(uuid, Set.of(key), KnownPeers::together);
+        }
+    }
+
+    private static Set<InstanceKey> without(Set<InstanceKey> all, InstanceKey one) {
+        TreeSet<InstanceKey> rest = new TreeSet<>(all);
+        rest.remove(one);
+        return rest;
+    }
+
+    private static Set<InstanceKey> together(Set<InstanceKey> some, Set<InstanceKey> others) {
+        TreeSet<InstanceKey> all = new TreeSet<>(some);
+        all.addAll(others);
+        return all;
+    }
+
+    @Override
+    public String resolve(String host) {
+        return resolver.resolve(host);
+    }
+
+    @Override
+    public InstanceKey source(InstanceKey named, String uuid, boolean isConnected) {
+        InstanceKey found = find(named, uuid, isConnected);
+        if (isConnected) {
+            noteAlias(named, found);
+        }
+        return found;
+    }
+
+    private void noteAlias(InstanceKey named, InstanceKey source) {
+        if (!source.equals(sources.put(named, source)) && !named.equals(source)) {
+            aliases.merge(source, Set.of(named), KnownPeers::together);
+        }
+    }
+
+    /** The other names by which replicas know the server. */
+    public List<InstanceKey> aliasesOf(InstanceKey key) {
+        return aliases.getOrDefault(key, Set.of()).stream()
+                .filter(named -> key.equals(sources.get(named)))
+                .toList();
+    }
+
+    /** Lets replicas be placed below a source that this process has not reached. */
+    public void restore(InstanceKey key, String uuid, List<InstanceKey> storedAliases) {
+        if (uuids.containsKey(key)) {
+            return;
+        }
+        met(key, uuid);
+        for (InstanceKey named : storedAliases) {
+            if (!sources.containsKey(named)) {
+                noteAlias(named, key);
+                introductions.restore(named, key);
+            }
+        }
+    }
+
+    private InstanceKey find(InstanceKey named, String uuid, boolean isConnected) {
+        InstanceKey byName =
+                registered(named).orElseGet(() -> new InstanceKey(resolver.resolve(named.host()), named.port()));
+        // Where the replica is not connected, the UUID may be that of the source it had before.
+        boolean isCertain = uuid.isEmpty() || !isConnected || uuid.equals(uuids.get(byName));
+        if (uuids.containsKey(byName) && isCertain) {
+            introductions.remember(named, byName);
+            return byName;
+        }
+        InstanceKey found = owner(uuid)
+                .filter(key -> key.port() == byName.port())
+                .orElseGet(() -> byName.equals(named) ? introductions.of(named, isConnected) : byName);
+        learn(named, found);
+        return found;
+    }
+
+    /** The server that the name was registered for, unless one is known that really has it. */
+    private Optional<InstanceKey> registered(InstanceKey named) {
+        Map<InstanceKey, String> all = registered.get();
+        if (all.isEmpty() || uuids.containsKey(named)) {
+            return Optional.empty();
+        }
+        Set<InstanceKey> meant = new TreeSet<>();
+        all.forEach((key, name) -> {
+            if (key.port() == named.port() && name.equalsIgnoreCase(named.host())) {
+                meant.add(key);
+            }
+        });
+        return only(meant);
+    }
+
+    private Optional<InstanceKey> owner(String uuid) {
+        return only(owners.getOrDefault(uuid, Set.of()));
+    }
+
+    private static Optional<InstanceKey> only(Set<InstanceKey> keys) {
+        return keys.size() == 1 ? keys.stream().findFirst() : Optional.empty();
+    }
+}

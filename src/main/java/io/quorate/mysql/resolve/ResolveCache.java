@@ -1,0 +1,80 @@
+package io.quorate.mysql.resolve;
+
+import java.time.Duration;
+import java.time.Instant;
+import java.util.Map;
+import java.util.Optional;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.concurrent.ConcurrentHashMap;
+
+/** What host names resolved to, for a while. Time comes in. Safe for use by several threads. */
+final class ResolveCache {
+
+    /** A name service that failed is asked again after this. */
+    private static final Duration FAILURE_EXPIRY = Duration.ofMinutes(1);
+
+    /** More names than that: those that lapsed go, else all. */
+    static final int MOST = 20_000;
+
+    private final Duration expiry;
+    private final Map<String, Entry> entries = new ConcurrentHashMap<>();
+
+    private record Entry(String resolved, Instant ends) {}
+
+    ResolveCache(Duration expiry) {
+        this.expiry = expiry;
+    }
+
+    Optional<String> get(String name, Instant now) {
+        Entry entry = entries.get(name);
+        if (entry == null) {
+            return Optional.empty();
+        }
+        if (now.isBefore(entry.ends())) {
+            return Optional.of(entry.resolved());
+        }
+        entries.remove(name, entry);
+        return Optional.empty();
+    }
+
+    void put(String name, String resolved, Instant now) {
+        keep(name, new Entry(resolved, now.plus(expiry)), now);
+    }
+
+    /** Notes that the name could not be resolved: it stands for itself until the name service is asked again. */
+    void putUnresolved(String name, Instant now) {
+        keep(name, new Entry(name, now.plus(FAILURE_EXPIRY)), now);
+    }
+
+    /** Whoever may ask can think of any number of names. */
+    private void keep(String name, Entry entry, Instant now) {
+        if (entries.size() >= MOST && !entries.containsKey(name)) {
+            entries.values().removeIf(old -> !now.isBefore(old.ends()));
+            if (entries.size() >= MOST) {
+                entries.clear();
+            }
+        }
+        entries.put(name, entry);
+    }
+
+    /** Until when the name stands for what it does now; empty when it is not known. */
+    Optional<Instant> ends(String name) {
+        return Optional.ofNullable(entries.get(name)).map(Entry::ends);
+    }
+
+    void clear() {
+        entries.clear();
+    }
+
+    /** All that is valid now, by name. */
+    SortedMap<String, String> content(Instant now) {
+        SortedMap<String, String> content = new TreeMap<>();
+        entries.forEach((name, entry) -> {
+            if (now.isBefore(entry.ends())) {
+                content.put(name, entry.resolved());
+            }
+        });
+        return content;
+    }
+}

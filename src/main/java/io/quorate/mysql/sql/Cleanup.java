@@ -1,0 +1,18 @@
+package io.quorate.mysql.sql;
+
+import java.sql.SQLException;
+
+/** A statement that restores a setting, for try-with-resources: its own failure does not hide an earlier one. */
+public record Cleanup(Session session, String statement) implements AutoCloseable {
+
+    public static <T> T after(Session session, String statement, Calls.OnSession<T> work) throws SQLException {
+        try (Cleanup cleanup = new Cleanup(session, statement)) {
+            return work.on(cleanup.session());
+        }
+    }
+
+    @Override
+    public void close() throws SQLException {
+        session.ask(statement);
+    }
+}

@@ -1,0 +1,56 @@
+package io.quorate.mysql.sql;
+
+import java.sql.SQLException;
+
+/** Texts inside statements. Names come from servers and users, so none of them may end the literal it stands in. */
+public final class SqlText {
+
+    private SqlText() {}
+
+    /**
+     * A string literal. Backslashes and control characters are refused rather than escaped: whether a backslash escapes
+     * depends on the session's {@code sql_mode}, and no host, file or channel name needs one.
+     *
+     * @throws IllegalArgumentException for a text that holds one
+     */
+    public static String quote(String text) {
+        for (int i = 0; i < text.length(); i++) {
+            char c = text.charAt(i);
+            if (c == '\\' || Character.isISOControl(c)) {
+                throw new IllegalArgumentException(
+                        "Character %d of a name is U+%04X, which no statement may carry".formatted(i + 1, (int) c));
+            }
+        }
+        return "'" + text.replace("'", "''") + "'";
+    }
+
+    /**
+     * A string literal for passwords and paths. It cannot end early in any {@code sql_mode}, but keeps its value only
+     * inside {@link #withEscapes}.
+     */
+    public static String escaped(String text) {
+        return "'" + text.replace("\\", "\\\\").replace("'", "''") + "'";
+    }
+
+    /** Runs statements with {@code NO_BACKSLASH_ESCAPES} off. */
+    public static <T> T withEscapes(Session session, Calls.OnSession<T> work) throws SQLException {
+        return Cleanup.after(session, "SET SESSION sql_mode = DEFAULT", same -> {
+            session.ask("SET SESSION sql_mode = ''");
+            return work.on(session);
+        });
+    }
+
+    /** An identifier, in any {@code sql_mode}. */
+    public static String identifier(String name) {
+        return "`" + name.replace("`", "``") + "`";
+    }
+
+    /** Without trailing semicolons and blanks; queries of the configuration often end in one. */
+    public static String withoutTerminator(String query) {
+        int end = query.length();
+        while (end > 0 && (query.charAt(end - 1) == ';' || Character.isWhitespace(query.charAt(end - 1)))) {
+            end--;
+        }
+        return query.substring(0, end);
+    }
+}

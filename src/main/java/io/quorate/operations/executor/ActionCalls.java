@@ -1,0 +1,207 @@
+package io.quorate.operations.executor;
+
+import io.quorate.mysql.BinaryLogFile;
+import io.quorate.mysql.BinaryLogs;
+import io.quorate.mysql.FailingTransaction;
+import io.quorate.mysql.ReplicationCredentials;
+import io.quorate.mysql.ServerGateway;
+import io.quorate.mysql.sql.ServerException;
+import io.quorate.operations.executor.StepCalls.Call;
+import io.quorate.operations.plan.ServerAction;
+import java.util.List;
+import java.util.Optional;
+
+/** Actions on single servers as blocking calls. What can be looked at beforehand is looked at. */
+public final class ActionCalls implements ServerAction.Cases<Call> {
+
+    private final ServerConnections lines;
+    private final ServerGateway line;
+    private final Pause pause;
+    private final StepStateStore diary;
+
+    /** @param line to the server of the action */
+    ActionCalls(ServerConnections lines, ServerGateway line, Pause pause, StepStateStore diary) {
+        this.lines = lines;
+        this.line = line;
+        this.pause = pause;
+        this.diary = diary;
+    }
+
+    private interface Statement {
+        void run() throws ServerException;
+    }
+
+    private static Call statement(Statement statement) {
+        return () -> {
+            statement.run();
+            return Optional.empty();
+        };
+    }
+
+    @Override
+    public Call setDelay(ServerAction.SetDelay action) {
+        return statement(() -> line.channelSettings().setDelay(action.channel(), action.delay()));
+    }
+
+    @Override
+    public Call skip(ServerAction.SkipTransaction action) {
+        return () -> {
+            Optional<FailingTransaction> failing = line.history().failing(action.channel());
+            return failing.isEmpty() ? Optional.empty() : skip(action, failing.get());
+        };
+    }
+
+    private Optional<String> skip(ServerAction.SkipTransaction action, FailingTransaction failing)
+            throws ServerException {
+        if (failing.errorNumber() != action.errorNumber()) {
+            return Optional.of(
+                    "it fails with another error by now, " + failing.errorNumber() + ": " + failing.message());
+        }
+        if (failing.gtid().isPresent()) {
+            line.history().injectEmpty(failing.gtid().get());
+            return Optional.empty();
+        }
+        if (action.byId()) {
+            return Optional.of(
+                    "the server does not tell which transaction fails, and with GTID_MODE = ON only one whose"
+                            + " id is known can be skipped; is performance_schema off?");
+        }
+        line.history().skipNext(action.channel());
+        return Optional.empty();
+    }
+
+    @Override
+    public Call configureSemiSync(ServerAction.ConfigureSemiSync action) {
+        return statement(() -> line.configureSemiSync(action.settings()));
+    }
+
+    @Override
+    public Call switchEvents(ServerAction.SwitchEvents action) {
+        return statement(
+                action.isEnabled()
+                        ? () -> line.enableEvents(action.events())
+                        : () -> line.disableEvents(action.events()));
+    }
+
+    @Override
+    public Call injectEmpty(ServerAction.InjectEmpty action) {
+        return statement(() -> line.history().injectEmpty(action.gtid()));
+    }
+
+    @Override
+    public Call forgetErrant(ServerAction.ForgetErrant action) {
+        return () -> historyReset().forget(action.errant());
+    }
+
+    private HistoryReset historyReset() {
+        return new HistoryReset(line.key(), line::readStatus, line.history(), pause, diary);
+    }
+
+    @Override
+    public Call setPurged(ServerAction.SetPurged action) {
+        return () -> historyReset().restore(action.set());
+    }
+
+    @Override
+    public Call flush(ServerAction.FlushBinaryLogs action) {
+        return statement(() -> {
+            for (int i = 0; i < action.times(); i++) {
+                line.binaryLogs().flush();
+            }
+        });
+    }
+
+    @Override
+    public Call purge(ServerAction.PurgeBinaryLogs action) {
+        return () -> purge(line.binaryLogs(), action);
+    }
+
+    public static Optional<String> purge(BinaryLogs logs, ServerAction.PurgeBinaryLogs action) throws ServerException {
+        Optional<String> objection = objection(logs, action);
+        if (objection.isPresent()) {
+            return objection;
+        }
+        logs.purgeTo(action.file());
+        return kept(logs, action.file());
+    }
+
+    /** A server keeps what it is sending to somebody right now, and everything after it, and calls that a success. */
+    private static Optional<String> kept(BinaryLogs logs, String file) throws ServerException {
+        return logs.list().stream()
+                .map(BinaryLogFile::name)
+                .findFirst()
+                .filter(oldest -> !oldest.equals(file))
+                .map(oldest ->
+                        "it kept " + oldest + " and what follows: somebody is still being sent it, or the server's"
+                                + " settings forbid it now; try again in a moment");
+    }
+
+    private static Optional<String> objection(BinaryLogs logs, ServerAction.PurgeBinaryLogs action)
+            throws ServerException {
+        List<String> files = logs.list().stream().map(BinaryLogFile::name).toList();
+        if (!files.contains(action.file())) {
+            String range = files.isEmpty() ? "none at all" : files.get(0) + " to " + files.get(files.size() - 1);
+            return Optional.of("it has no binary log " + action.file() + " but " + range);
+        }
+        if (action.mostReaders().isEmpty()) {
+            return Optional.empty();
+        }
+        List<String> readers = logs.readers();
+        int known = action.mostReaders().getAsInt();
+        return readers.size() <= known
+                ? Optional.empty()
+                : Optional.of(readers.size() + " read its binary log, " + known
+                        + " of them are known replicas; the readers' hosts: " + readers);
+    }
+
+    @Override
+    public Call killQuery(ServerAction.KillQuery action) {
+        return statement(() -> line.killQuery(action.connectionId()));
+    }
+
+    @Override
+    public Call turnAway(ServerAction.TurnAwayClients action) {
+        return statement(() -> line.clients().turnAway(action.isWanted()));
+    }
+
+    @Override
+    public Call releaseCommits(ServerAction.ReleaseCommits action) {
+        return () -> {
+            line.binaryLogs().writeMarker(ServerAction.ReleaseCommits.STATEMENT);
+            return Optional.empty();
+        };
+    }
+
+    @Override
+    public Call disconnectClients(ServerAction.DisconnectClients action) {
+        return statement(() -> line.clients().disconnect());
+    }
+
+    @Override
+    public Call askForCopy(ServerAction.AskForCopy action) {
+        return () -> CloneRunner.offer(lines.to(action.donor()).cloning());
+    }
+
+    @Override
+    public Call takeCopy(ServerAction.TakeCopy action) {
+        return () -> new CloneRunner(line, pause, CloneRunner.RETURNS_WITHIN).take(action.donor(), action.limit());
+    }
+
+    @Override
+    public Call continueFromOwnLog(ServerAction.ContinueFromOwnLog action) {
+        return statement(() -> line.history().adoptOwnPosition());
+    }
+
+    @Override
+    public Call renewAccount(ServerAction.RenewAccount action) {
+        return () -> {
+            Optional<ReplicationCredentials> credentials =
+                    line.channelSettings().readCredentials(action.channel());
+            if (credentials.isEmpty()) {
+                return Optional.of("the server tells no account for replication; is ReplicationCredentialsQuery set?");
+            }
+            line.channelSettings().setCredentials(action.channel(), credentials.get());
+            return Optional.empty();
+        };
+    }
+}

@@ -1,0 +1,61 @@
+package io.quorate.operations.executor;
+
+import io.quorate.model.BinlogCoordinates;
+import io.quorate.model.ReplicationChannel;
+import io.quorate.model.ThreadState;
+import io.quorate.mysql.ReplicationThreads;
+import io.quorate.mysql.ServerGateway;
+import io.quorate.mysql.sql.ServerException;
+import io.quorate.operations.plan.Step;
+import java.util.Optional;
+
+/** Lets a stopped replica run to a place in its source's log. */
+final class Alignment {
+
+    private final ServerGateway line;
+    private final Pause pause;
+
+    Alignment(ServerGateway line, Pause pause) {
+        this.line = line;
+        this.pause = pause;
+    }
+
+    /** Why it did not get there; empty when it did. It is not left running in any case. */
+    Optional<String> run(Step.RunUntil step, BinlogCoordinates until) throws ServerException {
+        if (hasReached(executed(step), until)) {
+            return Optional.empty();
+        }
+        long end = System.nanoTime() + step.limit().toNanos();
+        line.startUntil(step.channel(), until);
+        while (true) {
+            Optional<ReplicationChannel> channel = line.readStatus().channel(step.channel());
+            if (hasReached(channel.map(ReplicationChannel::executedCoordinates), until)) {
+                return Optional.empty();
+            }
+            Optional<String> why = channel.isEmpty()
+                    ? Optional.of("it has lost its source")
+                    : channel.flatMap(StepCalls::whyStopped).or(() -> stopped(channel.get()));
+            if (why.isPresent() || System.nanoTime() - end > 0) {
+                line.stopReplication(step.channel(), ReplicationThreads.BOTH);
+                return Optional.of(why.orElse("it has got to "
+                        + channel.map(c -> c.executedCoordinates().toString()).orElse("nowhere")
+                        + " and not to " + until));
+            }
+            pause.take(StepCalls.BETWEEN_LOOKS);
+        }
+    }
+
+    private static Optional<String> stopped(ReplicationChannel channel) {
+        return channel.sqlThread() == ThreadState.STOPPED
+                ? Optional.of("its SQL thread has stopped at " + channel.executedCoordinates())
+                : Optional.empty();
+    }
+
+    private Optional<BinlogCoordinates> executed(Step.RunUntil step) throws ServerException {
+        return line.readStatus().channel(step.channel()).map(ReplicationChannel::executedCoordinates);
+    }
+
+    private static boolean hasReached(Optional<BinlogCoordinates> executed, BinlogCoordinates until) {
+        return executed.filter(at -> at.compareTo(until) >= 0).isPresent();
+    }
+}

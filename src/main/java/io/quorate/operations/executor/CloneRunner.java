@@ -1,0 +1,117 @@
+package io.quorate.operations.executor;
+
+import io.quorate.model.InstanceKey;
+import io.quorate.mysql.Cloning;
+import io.quorate.mysql.Cloning.Copy;
+import io.quorate.mysql.ServerGateway;
+import io.quorate.mysql.sql.ServerException;
+import java.time.Duration;
+import java.util.Optional;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Has a server take a copy of another one in place of its data, and waits until it is back as that copy. It works on when
+ * our connection breaks, so what counts is what it says of the copy. It comes back as open for writes as its configuration
+ * file leaves it, and is closed as soon as it answers.
+ */
+final class CloneRunner {
+
+    /** A server that has copied much has much to recover from when it starts. */
+    static final Duration RETURNS_WITHIN = Duration.ofMinutes(10);
+
+    private static final Logger LOG = LoggerFactory.getLogger(CloneRunner.class);
+    private static final Duration BETWEEN_LOOKS = Duration.ofMillis(100);
+    private static final Duration CLOSE_LIMIT = Duration.ofSeconds(5);
+
+    private final ServerGateway line;
+    private final Cloning cloning;
+    private final Pause pause;
+    private final Duration returnsWithin;
+
+    /** @param returnsWithin how long the server may be silent */
+    CloneRunner(ServerGateway line, Pause pause, Duration returnsWithin) {
+        this.line = line;
+        this.cloning = line.cloning();
+        this.pause = pause;
+        this.returnsWithin = returnsWithin;
+    }
+
+    /** Empty when the server can be copied from; else why not, and what to do about it. */
+    static Optional<String> offer(Cloning cloning) {
+        try {
+            cloning.offer();
+            return Optional.empty();
+        } catch (ServerException e) {
+            return Optional.of(withRemedy(e));
+        }
+    }
+
+    private static String withRemedy(ServerException e) {
+        return e.getMessage()
+                + switch (e.errorNumber()) {
+                    case 1227 -> "; GRANT it there to this program's account";
+                    case 1142 ->
+                        "; INSTALL PLUGIN clone SONAME 'mysql_clone.so' there, or GRANT INSERT ON mysql.plugin";
+                    case 1126 -> "; this installation of MySQL lacks the clone plugin";
+                    default -> "";
+                };
+    }
+
+    /** Empty when it is that copy now, and closed for writes; else what went wrong. */
+    Optional<String> take(InstanceKey donor, Duration limit) throws ServerException {
+        long end = System.nanoTime() + limit.toNanos();
+        try {
+            cloning.prepare();
+        } catch (ServerException e) {
+            return Optional.of(withRemedy(e));
+        }
+        String before = cloning.last().map(Copy::begun).orElse("");
+        String ended = "it took no copy";
+        try {
+            if (!cloning.take(donor)) {
+                LOG.warn(
+                        "{} has copied {} and has stopped: nothing starts it again by itself; start it within {} min",
+                        line.key(),
+                        donor,
+                        returnsWithin.toMinutes());
+            }
+        } catch (ServerException e) {
+            ended = withRemedy(e);
+        }
+        return await(before, ended, end);
+    }
+
+    private Optional<String> await(String before, String ended, long end) {
+        long answered = System.nanoTime();
+        while (System.nanoTime() - end < 0) {
+            try {
+                Optional<Copy> copy = cloning.last().filter(c -> !c.begun().equals(before));
+                if (copy.filter(c -> c.state() == Copy.State.RUNNING).isEmpty()) {
+                    line.setReadOnly(true, true, CLOSE_LIMIT);
+                    return copy.isEmpty() ? Optional.of(ended) : trouble(copy.get());
+                }
+                answered = System.nanoTime();
+            } catch (ServerException e) {
+                if (System.nanoTime() - answered >= returnsWithin.toNanos()) {
+                    return Optional.of(absent(e));
+                }
+            }
+            pause.take(BETWEEN_LOOKS);
+        }
+        return Optional.of("it copies still; when it is done it has to be closed for writes, and to rejoin");
+    }
+
+    private Optional<String> trouble(Copy copy) {
+        return copy.state() == Copy.State.DONE
+                ? Optional.empty()
+                : Optional.of("the copy broke off" + (copy.error().isEmpty() ? "" : ": " + copy.error())
+                        + "; its own data may be gone: repeat it");
+    }
+
+    private String absent(ServerException last) {
+        return "it has not come back: nothing starts a server again after CLONE unless something supervises it (error"
+                + " 3707). Start it, then set-read-only " + line.key() + ", and rejoin " + line.key()
+                + " unless it replicates by then; the last try: " + last.getMessage();
+    }
+}

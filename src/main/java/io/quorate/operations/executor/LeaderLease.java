@@ -1,0 +1,45 @@
+package io.quorate.operations.executor;
+
+import io.quorate.log.Leadership;
+import io.quorate.log.ReplicatedLog;
+import java.util.Optional;
+
+/**
+ * This node's right to change servers, as it was when work on them began; over once leadership changes or is lost.
+ *
+ * @param self this node's name in the log, if it led then
+ */
+public record LeaderLease(ReplicatedLog log, long epoch, Optional<String> self) implements StepGuard {
+
+    public static LeaderLease now(ReplicatedLog log) {
+        Leadership now = log.leadership();
+        return new LeaderLease(log, now.epoch(), now.isLeader() ? now.leader() : Optional.empty());
+    }
+
+    @Override
+    public Optional<String> objection() {
+        Leadership now = log.leadership();
+        if (now.isLeader() && now.epoch() == epoch) {
+            return Optional.empty();
+        }
+        if (isUnsure(now)) {
+            return Optional.of("this node leads, but a majority has to confirm that");
+        }
+        return Optional.of(now.leader()
+                .map(leader -> "leadership has changed, " + leader + " leads now")
+                .orElse("this node does not lead"));
+    }
+
+    /** A leader that was kept from running for a moment does not know whether it still leads until others answer. */
+    @Override
+    public boolean isInDoubt() {
+        return isUnsure(log.leadership());
+    }
+
+    private boolean isUnsure(Leadership now) {
+        return !now.isLeader()
+                && now.epoch() == epoch
+                && self.isPresent()
+                && now.leader().equals(self);
+    }
+}

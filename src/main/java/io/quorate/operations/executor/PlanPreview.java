@@ -1,0 +1,79 @@
+package io.quorate.operations.executor;
+
+import io.quorate.model.Instance;
+import io.quorate.model.InstanceKey;
+import io.quorate.model.Member;
+import io.quorate.model.Topology;
+import io.quorate.operations.plan.Plan;
+import io.quorate.operations.plan.PredictedTree;
+import io.quorate.operations.plan.Prediction;
+import io.quorate.operations.plan.Preview;
+import io.quorate.operations.plan.Step;
+import io.quorate.operations.plan.Strand;
+import java.nio.charset.StandardCharsets;
+import java.security.MessageDigest;
+import java.security.NoSuchAlgorithmException;
+import java.util.ArrayList;
+import java.util.HexFormat;
+import java.util.List;
+
+/** Shows a plan, statement by statement, in each server's own dialect. */
+public final class PlanPreview {
+
+    private static final int ID_LENGTH = 16;
+
+    private PlanPreview() {}
+
+    /**
+     * The same id means the same steps for the same reasons.
+     *
+     * @param what what is done, in words
+     */
+    public static Preview of(String what, Plan plan, Topology topology, Prediction prediction, List<String> risks) {
+        return new Preview(
+                id(what + '\n' + plan),
+                what,
+                lines(plan, topology),
+                PredictedTree.draw(topology, prediction),
+                prediction.left(),
+                risks);
+    }
+
+    /** Each step as its server would be sent it. */
+    public static List<Preview.Line> lines(Plan plan, Topology topology) {
+        List<Preview.Line> lines = new ArrayList<>();
+        plan.stages()
+                .forEach(stage -> stage.strands().forEach(strand -> add(strand, stage.purpose(), topology, lines)));
+        plan.afterwards().forEach(strand -> add(strand, "In any case", topology, lines));
+        return lines;
+    }
+
+    private static void add(Strand strand, String stage, Topology topology, List<Preview.Line> lines) {
+        for (Step step : strand.steps()) {
+            List<String> sql = topology.member(step.key())
+                    .flatMap(Member::instance)
+                    .map(Instance::version)
+                    .map(version -> step.match(new StepSql(version, source -> asTold(source, topology))))
+                    .orElse(List.of());
+            lines.add(new Preview.Line(stage, step.key(), step.describe(), sql));
+        }
+    }
+
+    /** By the name that was registered for it, if there is one. */
+    private static InstanceKey asTold(InstanceKey source, Topology topology) {
+        return topology.member(source)
+                .map(member -> member.annotations().unresolvedHost())
+                .filter(name -> !name.isEmpty())
+                .map(name -> new InstanceKey(name, source.port()))
+                .orElse(source);
+    }
+
+    public static String id(String text) {
+        try {
+            byte[] hash = MessageDigest.getInstance("SHA-256").digest(text.getBytes(StandardCharsets.UTF_8));
+            return HexFormat.of().formatHex(hash).substring(0, ID_LENGTH);
+        } catch (NoSuchAlgorithmException e) {
+            throw new IllegalStateException("every Java has SHA-256", e);
+        }
+    }
+}

@@ -1,0 +1,156 @@
+package io.quorate.operations.executor;
+
+import io.quorate.model.BinlogCoordinates;
+import io.quorate.model.InstanceKey;
+import io.quorate.model.Secret;
+import io.quorate.model.ServerVersion;
+import io.quorate.mysql.ReplicationCredentials;
+import io.quorate.mysql.SourceChange;
+import io.quorate.mysql.jdbc.Statements;
+import io.quorate.operations.plan.Correlate;
+import io.quorate.operations.plan.Position;
+import io.quorate.operations.plan.ReturnToSource;
+import io.quorate.operations.plan.Step;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.UnaryOperator;
+
+/** The statements that a step sends to a server of some version, for people to read; no statement holds a secret. */
+final class StepSql implements Step.Cases<List<String>> {
+
+    /** Stands for a number that will be known when the statement is sent. */
+    private static final long LATER = Long.MAX_VALUE;
+
+    private final Statements sql;
+    private final UnaryOperator<InstanceKey> names;
+    private final boolean hasSuperReadOnly;
+
+    /** @param names by which replicas are told of their sources */
+    StepSql(ServerVersion version, UnaryOperator<InstanceKey> names) {
+        this.sql = Statements.of(version);
+        this.names = names;
+        this.hasSuperReadOnly = !version.isMariaDb();
+    }
+
+    @Override
+    public List<String> stop(Step.StopReplication step) {
+        return List.of(sql.stop(step.channel(), StepCalls.threads(step.threads())));
+    }
+
+    @Override
+    public List<String> start(Step.StartReplication step) {
+        return step.isWary()
+                ? sql.startWarily(step.channel())
+                : List.of(sql.start(step.channel(), StepCalls.threads(step.threads())));
+    }
+
+    @Override
+    public List<String> awaitApplied(Step.AwaitRelayLogsApplied step) {
+        return List.of();
+    }
+
+    @Override
+    public List<String> awaitExecuted(Step.AwaitExecuted step) {
+        return List.of();
+    }
+
+    @Override
+    public List<String> awaitReplicating(Step.AwaitReplicating step) {
+        return List.of();
+    }
+
+    @Override
+    public List<String> awaitSource(Step.AwaitSource step) {
+        return List.of();
+    }
+
+    @Override
+    public List<String> readPositions(Step.ReadPositions step) {
+        return List.of(sql.readStatus());
+    }
+
+    @Override
+    public List<String> readLogEnd(Step.ReadLogEnd step) {
+        return List.of(sql.readLogEnd());
+    }
+
+    @Override
+    public List<String> runUntil(Step.RunUntil step) {
+        return List.of(legible(sql.startUntil(step.channel(), place(step.until()))));
+    }
+
+    @Override
+    public List<String> changeSource(Step.ChangeSource step) {
+        SourceChange change = new SourceChange(
+                names.apply(step.source()),
+                StepCalls.positioning(step),
+                step.position().map(StepSql::place));
+        return List.of(legible(sql.changeSource(step.channel(), change)));
+    }
+
+    private static BinlogCoordinates place(Position position) {
+        return position instanceof Position.At at
+                ? at.coordinates()
+                : BinlogCoordinates.binary("<file: " + position.describe().replace("'", "") + ">", LATER);
+    }
+
+    private static String legible(String statement) {
+        return statement.replace(Long.toString(LATER), "<position>");
+    }
+
+    @Override
+    public List<String> borrowAccount(Step.BorrowAccount step) {
+        ReplicationCredentials shown =
+                ReplicationCredentials.of("<account of " + step.lender() + ">", Secret.of("<hidden>"));
+        return List.of(sql.copyOptions(step.channel(), step.lender()), sql.setCredentials(step.channel(), shown));
+    }
+
+    @Override
+    public List<String> detach(Step.DetachSource step) {
+        SourceChange change =
+                new SourceChange(step.source().detached(), SourceChange.Positioning.UNCHANGED, Optional.empty());
+        return List.of(sql.changeSource(step.channel(), change));
+    }
+
+    @Override
+    public List<String> reset(Step.ResetReplication step) {
+        return List.of(sql.resetReplication(step.channel()));
+    }
+
+    @Override
+    public List<String> setReadOnly(Step.SetReadOnly step) {
+        if (!step.readOnly()) {
+            return hasSuperReadOnly
+                    ? List.of("SET GLOBAL super_read_only = 0", "SET GLOBAL read_only = 0")
+                    : List.of("SET GLOBAL read_only = 0");
+        }
+        return List.of(
+                hasSuperReadOnly && step.withSuper() ? "SET GLOBAL super_read_only = 1" : "SET GLOBAL read_only = 1");
+    }
+
+    /** The variable's name depends on the plugin that the server has loaded. */
+    @Override
+    public List<String> setSemiSync(Step.SetSemiSync step) {
+        String side = step.side() == Step.SetSemiSync.Side.SOURCE ? "source" : "replica";
+        return List.of("SET GLOBAL rpl_semi_sync_" + side + "_enabled = " + (step.enabled() ? 1 : 0));
+    }
+
+    @Override
+    public List<String> perform(Step.Perform step) {
+        return step.action().match(new ActionSql(sql));
+    }
+
+    @Override
+    public List<String> correlate(Correlate step) {
+        return List.of();
+    }
+
+    @Override
+    public List<String> returnToSource(ReturnToSource step) {
+        SourceChange back = new SourceChange(
+                names.apply(step.source()),
+                SourceChange.Positioning.FILE_AND_POSITION,
+                Optional.of(place(step.position())));
+        return List.of(legible(sql.changeSource(step.channel(), back)));
+    }
+}

@@ -1,0 +1,50 @@
+package io.quorate.publishing;
+
+import io.quorate.model.InstanceKey;
+import io.quorate.model.Member;
+import io.quorate.readmodel.ClusterView;
+import io.quorate.statemachine.ServerStatuses;
+import java.util.List;
+import java.util.Optional;
+
+/** The heads of a cluster as the API speaks of them: those that were reached at least once. */
+public final class Primaries {
+
+    private Primaries() {}
+
+    /** Writable ones first, then by depth. */
+    static List<Member> probed(ClusterView cluster) {
+        return cluster.topology().heads().stream()
+                .filter(head -> head.instance().isPresent())
+                .toList();
+    }
+
+    static Optional<Member> first(ClusterView cluster) {
+        return probed(cluster).stream().findFirst();
+    }
+
+    /** The primary. Right after a failover the successor may still be shown below the fenced server that it replaced. */
+    public static Optional<Member> current(ClusterView cluster, ServerStatuses statuses) {
+        return first(cluster)
+                .map(head -> statuses.fenceOf(head.key())
+                        .flatMap(status -> cluster.member(status.primary()))
+                        .filter(successor -> successor.instance().isPresent())
+                        .orElse(head));
+    }
+
+    /** The one to publish; empty when none takes writes. */
+    public static Optional<Member> firstWritable(ClusterView cluster) {
+        return first(cluster).filter(Primaries::isWritable);
+    }
+
+    public static List<InstanceKey> writable(ClusterView cluster) {
+        return probed(cluster).stream()
+                .filter(Primaries::isWritable)
+                .map(Member::key)
+                .toList();
+    }
+
+    private static boolean isWritable(Member member) {
+        return member.instance().map(i -> !i.isReadOnly()).orElse(false);
+    }
+}

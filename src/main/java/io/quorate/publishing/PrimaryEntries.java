@@ -1,0 +1,45 @@
+package io.quorate.publishing;
+
+import io.quorate.model.InstanceKey;
+import java.net.Inet4Address;
+import java.net.InetAddress;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CompletionStage;
+
+/** What is published of the head of a cluster. */
+public final class PrimaryEntries {
+
+    private static final List<String> PARTS = List.of("", "/hostname", "/port", "/ipv4", "/ipv6");
+
+    private PrimaryEntries() {}
+
+    /** All keys that may be published under a base key, itself the first. */
+    public static List<String> partsOf(String base) {
+        return PARTS.stream().map(part -> base + part).toList();
+    }
+
+    /** Without addresses when they cannot be looked up; an address of a kind it has not is empty text. */
+    public static CompletionStage<Map<String, String>> of(HostNames names, String base, InstanceKey head) {
+        Map<String, String> pairs = new LinkedHashMap<>();
+        pairs.put(base, head.toString());
+        pairs.put(base + "/hostname", head.host());
+        pairs.put(base + "/port", Integer.toString(head.port()));
+        return names.addresses(head.host()).handle((addresses, failure) -> {
+            if (failure == null) {
+                pairs.put(base + "/ipv4", first(addresses, true));
+                pairs.put(base + "/ipv6", first(addresses, false));
+            }
+            return pairs;
+        });
+    }
+
+    private static String first(List<InetAddress> addresses, boolean isIpv4) {
+        return addresses.stream()
+                .filter(address -> address instanceof Inet4Address == isIpv4)
+                .map(InetAddress::getHostAddress)
+                .findFirst()
+                .orElse("");
+    }
+}

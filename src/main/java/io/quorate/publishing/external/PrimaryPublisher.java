@@ -1,0 +1,227 @@
+package io.quorate.publishing.external;
+
+import io.quorate.config.Configuration;
+import io.quorate.config.mapping.ToKeyValueStores;
+import io.quorate.kv.Publication;
+import io.quorate.kv.Publisher;
+import io.quorate.kv.StoreHealth;
+import io.quorate.log.Leadership;
+import io.quorate.log.ReplicatedLog;
+import io.quorate.publishing.HostNames;
+import io.quorate.readmodel.PublishingFacts;
+import io.quorate.readmodel.ReadModel;
+import io.quorate.recovery.run.RecoveryServices;
+import io.quorate.statemachine.ClusterBook;
+import io.quorate.statemachine.ClusterState;
+import io.quorate.statemachine.KeyValueChange.Condition;
+import io.quorate.statemachine.KeyValueChange.WriteKeyValues;
+import io.quorate.statemachine.KeyValues;
+import java.security.SecureRandom;
+import java.time.Duration;
+import java.time.InstantSource;
+import java.util.ArrayList;
+import java.util.HexFormat;
+import java.util.List;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.concurrent.Executors;
+import java.util.concurrent.RejectedExecutionException;
+import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.TimeUnit;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Carries what the group's own store says of heads into the stores outside, on the node that leads: at once what is
+ * written, all of it when a node begins to lead, and all of it once a minute, so that what somebody deleted comes back. A
+ * node that leads no longer drops what it has not written; what it writes late all the same has an older stamp than what
+ * is there, and loses.
+ */
+public final class PrimaryPublisher implements AutoCloseable {
+
+    private static final Logger LOG = LoggerFactory.getLogger(PrimaryPublisher.class);
+    private static final Duration EVERY = Duration.ofMinutes(1);
+    private static final Duration CHANGE_CHECK = Duration.ofSeconds(1);
+    private static final Duration FIRST = Duration.ofSeconds(15);
+    private static final Duration UNTIL_CONFIRMED = Duration.ofMillis(50);
+    private static final int SERIES_BYTES = 4;
+
+    private final ReplicatedLog log;
+    private final StoredPrimaries heads;
+    private final Publisher publisher;
+    private final PrimarySubmission submission;
+    private final ScheduledExecutorService timer = Executors.newSingleThreadScheduledExecutor(task -> {
+        Thread thread = new Thread(task, "kv-heads");
+        thread.setDaemon(true);
+        return thread;
+    });
+
+    private final List<ReplicatedLog.Subscription> subscriptions = new ArrayList<>();
+
+    /** Guarded by this. */
+    private long seenRevision;
+
+    /** Guarded by this. */
+    private ClusterBook seenClusters = ClusterBook.EMPTY;
+
+    private PrimaryPublisher(
+            ReplicatedLog log, StoredPrimaries heads, Publisher publisher, PrimarySubmission submission) {
+        this.log = log;
+        this.heads = heads;
+        this.publisher = publisher;
+        this.submission = submission;
+    }
+
+    /** @throws IllegalArgumentException with a sentence when a store's address or files cannot be used */
+    public static PrimaryPublisher start(
+            Configuration configuration,
+            ReplicatedLog log,
+            ReadModel readModel,
+            HostNames hostNames,
+            InstantSource clock) {
+        String prefix = configuration.text("KVClusterMasterPrefix");
+        Publisher publisher = Publisher.start(
+                ToKeyValueStores.stores(configuration), new PublicationSteps(log, prefix, clock), clock);
+        PrimaryPublisher publishing = new PrimaryPublisher(
+                log, new StoredPrimaries(prefix), publisher, new PrimarySubmission(log, readModel, hostNames, prefix));
+        publishing.listen();
+        return publishing;
+    }
+
+    private void listen() {
+        subscriptions.add(log.onApplied(this::applied));
+        subscriptions.add(log.onLeadership(this::leads));
+        var unused =
+                timer.scheduleWithFixedDelay(this::tick, FIRST.toMillis(), EVERY.toMillis(), TimeUnit.MILLISECONDS);
+        var unusedToo = timer.scheduleWithFixedDelay(
+                this::submitChanged, CHANGE_CHECK.toMillis(), CHANGE_CHECK.toMillis(), TimeUnit.MILLISECONDS);
+        leads(log.leadership());
+    }
+
+    /** On a thread of the log, for each change: most have written no key. */
+    private void applied(ClusterState state) {
+        if (hasNewHeads(state.clusters()) && log.leadership().isLeader()) {
+            soon(submission::submit);
+        }
+        KeyValues store = state.keyValues();
+        List<Publication> news;
+        synchronized (this) {
+            if (store.revision() == seenRevision) {
+                return;
+            }
+            news = heads.since(seenRevision, store);
+            seenRevision = store.revision();
+        }
+        if (!news.isEmpty() && log.leadership().isLeader()) {
+            publisher.publish(news);
+            soon(() -> submission.complete(news));
+        }
+    }
+
+    /** A cluster that follows another head takes its key along at once. */
+    @SuppressWarnings("ReferenceEquality")
+    private synchronized boolean hasNewHeads(ClusterBook clusters) {
+        ClusterBook before = seenClusters;
+        seenClusters = clusters;
+        return before != clusters
+                && !before.byName().keySet().equals(clusters.byName().keySet());
+    }
+
+    /** On a thread of the log. */
+    private void leads(Leadership leadership) {
+        if (!leadership.isLeader()) {
+            publisher.drop();
+        } else {
+            soon(() -> begin(leadership.epoch()));
+        }
+    }
+
+    private void soon(Runnable work) {
+        after(Duration.ZERO, work);
+    }
+
+    private void after(Duration pause, Runnable work) {
+        try {
+            var unused = timer.schedule(() -> attempt(work), pause.toMillis(), TimeUnit.MILLISECONDS);
+        } catch (RejectedExecutionException ends) {
+            LOG.debug("the node ends: heads of clusters are not looked at any more");
+        }
+    }
+
+    private static void attempt(Runnable work) {
+        try {
+            work.run();
+        } catch (RuntimeException e) {
+            LOG.warn("heads of clusters were not looked at: {}", e.toString());
+        }
+    }
+
+    /** Whoever was elected tells the stores what an earlier leader may not have told them, once the others confirm it. */
+    private void begin(long epoch) {
+        Leadership now = log.leadership();
+        if (now.isLeader()) {
+            publishAll();
+        } else if (now.epoch() == epoch && now.leader().isPresent()) {
+            after(UNTIL_CONFIRMED, () -> begin(epoch));
+        }
+    }
+
+    private void publishAll() {
+        name();
+        publisher.publish(heads.all(log.state().keyValues()));
+    }
+
+    /** Once, for as long as the store exists. What was written before is published when the name is there. */
+    private void name() {
+        if (log.state().keyValues().get(StoredPrimaries.SERIES_KEY).isPresent()) {
+            return;
+        }
+        byte[] bytes = new byte[SERIES_BYTES];
+        new SecureRandom().nextBytes(bytes);
+        TreeMap<String, String> name = new TreeMap<>();
+        name.put(StoredPrimaries.SERIES_KEY, HexFormat.of().formatHex(bytes));
+        log.propose(new WriteKeyValues(List.of(Condition.absent(StoredPrimaries.SERIES_KEY)), name, new TreeSet<>()))
+                .whenComplete((outcome, failure) -> {
+                    if (failure != null) {
+                        LOG.warn("the key-value store has no name yet, nothing is published: {}", failure.getMessage());
+                    }
+                });
+    }
+
+    private void submitChanged() {
+        if (log.leadership().isLeader()) {
+            attempt(submission::submitChanged);
+        }
+    }
+
+    private void tick() {
+        attempt(() -> {
+            if (log.leadership().isLeader()) {
+                submission.submit();
+                publishAll();
+            }
+        });
+    }
+
+    /** These hooks, of which those after a recovery wait until the successor was published, for a moment at most. */
+    public RecoveryServices.Hooks before(RecoveryServices.Hooks hooks) {
+        return publisher.isIdle() ? hooks : new PublishBeforeHooks(publisher, hooks);
+    }
+
+    /** A line for each store outside. */
+    public List<PublishingFacts> facts() {
+        return publisher.health().stream().map(PrimaryPublisher::facts).toList();
+    }
+
+    private static PublishingFacts facts(StoreHealth health) {
+        return new PublishingFacts(
+                health.store(), health.pending(), health.lastWritten(), health.failingSince(), health.error());
+    }
+
+    @Override
+    public void close() {
+        subscriptions.forEach(ReplicatedLog.Subscription::close);
+        timer.shutdownNow();
+        publisher.close();
+    }
+}

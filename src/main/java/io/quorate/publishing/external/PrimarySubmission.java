@@ -1,0 +1,216 @@
+package io.quorate.publishing.external;
+
+import io.quorate.kv.Publication;
+import io.quorate.log.ReplicatedLog;
+import io.quorate.model.InstanceKey;
+import io.quorate.model.Member;
+import io.quorate.publishing.HostNames;
+import io.quorate.publishing.PrimaryEntries;
+import io.quorate.readmodel.ClusterView;
+import io.quorate.readmodel.FleetView;
+import io.quorate.readmodel.ReadModel;
+import io.quorate.statemachine.ClusterState;
+import io.quorate.statemachine.FormerNames;
+import io.quorate.statemachine.KeyValueChange.Condition;
+import io.quorate.statemachine.KeyValueChange.WriteKeyValues;
+import io.quorate.statemachine.KeyValues;
+import io.quorate.statemachine.ServerStatuses;
+import java.util.Collection;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.stream.Stream;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Brings the group's own store up to date with the heads that this node sees. It is cautious, for a wrong head is worse
+ * than an old one: it writes over a head only if it sees that one alive and not writable, or not at all any more, or
+ * if the cluster is recorded under its new primary. It never publishes a fenced server, never writes during a recovery, and
+ * never overwrites a concurrent write.
+ */
+final class PrimarySubmission {
+
+    private static final Logger LOG = LoggerFactory.getLogger(PrimarySubmission.class);
+
+    private final ReplicatedLog log;
+    private final ReadModel readModel;
+    private final HostNames hostNames;
+    private final String prefix;
+
+    /** Who was told of as claiming to be the head of what, so that it is told once. */
+    private final Map<String, InstanceKey> disputes = new ConcurrentHashMap<>();
+
+    /** Primaries whose key is too long, so that each is reported once. */
+    private final Map<String, InstanceKey> unpublishable = new ConcurrentHashMap<>();
+
+    PrimarySubmission(ReplicatedLog log, ReadModel readModel, HostNames hostNames, String prefix) {
+        this.log = log;
+        this.readModel = readModel;
+        this.hostNames = hostNames;
+        this.prefix = prefix;
+    }
+
+    /** All clusters. */
+    void submit() {
+        submit(false);
+    }
+
+    /** Only clusters whose key names another server. Cheap when there are none. */
+    void submitChanged() {
+        submit(true);
+    }
+
+    private void submit(boolean isOnlyChanged) {
+        // The state first: what is written after it makes the write conditional on it fail.
+        ClusterState state = log.state();
+        FleetView view = readModel.view();
+        ServerStatuses statuses = state.recoveries().servers();
+        for (ClusterView cluster : view.clusters()) {
+            Optional<String> published = state.keyValues().get(prefix + cluster.alias());
+            head(cluster, published, statuses)
+                    .filter(head -> !isOnlyChanged
+                            || published
+                                    .filter(name -> !name.equals(head.toString()))
+                                    .isPresent())
+                    .filter(head -> ownsAlias(cluster, view) && mayReplace(head, cluster, view, state))
+                    .ifPresent(head -> publish(head, cluster, published, state));
+        }
+    }
+
+    /** A cluster without an alias gets a new key with each primary; the keys of its earlier names follow. */
+    private void publish(InstanceKey head, ClusterView cluster, Optional<String> published, ClusterState state) {
+        write(prefix + cluster.alias(), head, state.keyValues());
+        Stream<String> formers = published.isPresent()
+                ? published.stream()
+                : recordedMembers(cluster, state)
+                        .map(InstanceKey::toString)
+                        .filter(name -> state.keyValues().get(prefix + name).isPresent());
+        formers.filter(former -> !former.equals(head.toString()))
+                .flatMap(former -> FormerNames.keys(state, prefix, former, cluster.alias()).stream())
+                .forEach(key -> write(key, head, state.keyValues()));
+    }
+
+    private static Stream<InstanceKey> recordedMembers(ClusterView cluster, ClusterState state) {
+        return state.clusters().named(cluster.name()).stream().flatMap(entry -> entry.members().stream());
+    }
+
+    /** Several clusters can match one pattern of {@code ClusterNameToAlias}. */
+    private static boolean ownsAlias(ClusterView cluster, FleetView view) {
+        return view.clusterByAlias(cluster.alias()).map(ClusterView::name).equals(Optional.of(cluster.name()));
+    }
+
+    /** Adds the addresses that a recovery has left out. */
+    void complete(Collection<Publication> publications) {
+        if (!log.leadership().isLeader()) {
+            return;
+        }
+        KeyValues store = log.state().keyValues();
+        for (Publication publication : publications) {
+            boolean isHead = publication.pairs().containsKey(publication.base() + "/port");
+            boolean lacks = !publication.pairs().containsKey(publication.base() + "/ipv4");
+            if (isHead && lacks) {
+                InstanceKey.parse(publication.head(), 0).ifPresent(key -> write(publication.base(), key, store));
+            }
+        }
+    }
+
+    /** A read-only primary is published only in place of a server that has become its replica. */
+    private static Optional<InstanceKey> head(
+            ClusterView cluster, Optional<String> published, ServerStatuses statuses) {
+        boolean isDemoted = published
+                .flatMap(text -> InstanceKey.parse(text, 0))
+                .flatMap(cluster::member)
+                .filter(former -> former.isReplicating() && !former.isCoPrimary() && !isWritable(former))
+                .isPresent();
+        return cluster.topology().heads().stream()
+                .filter(head -> !statuses.isFenced(head.key()))
+                .filter(head -> isWritable(head) || (isDemoted && head.isLastCheckValid()))
+                .findFirst()
+                .map(Member::key);
+    }
+
+    private static boolean isWritable(Member member) {
+        return member.isLastCheckValid()
+                && member.instance().map(i -> !i.isReadOnly()).orElse(false);
+    }
+
+    private boolean mayReplace(InstanceKey head, ClusterView cluster, FleetView view, ClusterState state) {
+        boolean isBeingRecovered = state.recoveries().recoveries().stream()
+                .anyMatch(r -> r.isRunning()
+                        && (r.failure().clusterName().equals(cluster.name())
+                                || r.failure().clusterAlias().equals(cluster.alias())));
+        Optional<String> published = state.keyValues().get(prefix + cluster.alias());
+        if (isBeingRecovered || isOutdated(head, published, view, state)) {
+            return false;
+        }
+        if (published.isEmpty() || published.get().equals(head.toString())) {
+            return true;
+        }
+        Optional<Member> former = InstanceKey.parse(published.get(), 0).flatMap(view::member);
+        boolean isOut = former.isEmpty()
+                || (former.get().isLastCheckValid() && !isWritable(former.get()))
+                || (!former.get().isCoPrimary()
+                        && recordedMembers(cluster, state).anyMatch(former.get().key()::equals));
+        if (isOut) {
+            disputes.remove(cluster.alias());
+        } else if (!head.equals(disputes.put(cluster.alias(), head))) {
+            LOG.warn(
+                    "{} is writable and claims to be the head of {}, but {} is published and not known to have given"
+                            + " up; submit-masters-to-kv-stores/{} publishes the former",
+                    head,
+                    cluster.alias(),
+                    published.get(),
+                    cluster.alias());
+        }
+        return isOut;
+    }
+
+    /** What is seen of a head that was replaced counts again once both were looked at since. */
+    private static boolean isOutdated(
+            InstanceKey head, Optional<String> published, FleetView view, ClusterState state) {
+        Optional<InstanceKey> former = published.flatMap(text -> InstanceKey.parse(text, 0));
+        return state.recoveries().recoveries().stream()
+                .filter(r -> r.kind().replacesHead() && r.successor().isPresent())
+                .filter(r -> r.failure().key().equals(head))
+                .flatMap(r -> r.ended().stream())
+                .anyMatch(end -> Stream.concat(Stream.of(head), former.stream())
+                        .flatMap(key -> view.member(key).stream())
+                        .anyMatch(member -> member.observation()
+                                .lastChecked()
+                                .filter(end::isBefore)
+                                .isEmpty()));
+    }
+
+    private void write(String base, InstanceKey head, KeyValues store) {
+        PrimaryEntries.of(hostNames, base, head).thenAccept(pairs -> {
+            Optional<String> problem = KeyValues.problemWithKey(base + "/hostname");
+            if (problem.isPresent()) {
+                if (!head.equals(unpublishable.put(base, head))) {
+                    LOG.warn("Cannot publish {} as primary: {}. Give the cluster a shorter alias", head, problem.get());
+                }
+            } else if (differs(pairs, store)) {
+                propose(base, pairs, store.version(base));
+            }
+        });
+    }
+
+    private static boolean differs(Map<String, String> pairs, KeyValues store) {
+        return pairs.entrySet().stream()
+                .anyMatch(pair -> !Optional.of(pair.getValue()).equals(store.get(pair.getKey())));
+    }
+
+    private void propose(String base, Map<String, String> pairs, long version) {
+        TreeSet<String> stale = new TreeSet<>(PrimaryEntries.partsOf(base));
+        stale.removeAll(pairs.keySet());
+        log.propose(new WriteKeyValues(List.of(Condition.version(base, version)), new TreeMap<>(pairs), stale))
+                .whenComplete((outcome, failure) -> {
+                    if (failure != null) {
+                        LOG.warn("the head of {} was not written: {}", base, failure.getMessage());
+                    }
+                });
+    }
+}

@@ -1,0 +1,51 @@
+package io.quorate.publishing.external;
+
+import io.quorate.hooks.HookEvent;
+import io.quorate.hooks.HookPoint;
+import io.quorate.hooks.HookResult;
+import io.quorate.hooks.HookValues;
+import io.quorate.kv.Publisher;
+import io.quorate.recovery.run.RecoveryServices;
+import java.time.Duration;
+import java.util.EnumSet;
+import java.util.Set;
+import java.util.function.Consumer;
+
+/**
+ * Hooks after a recovery find the successor in the stores outside, as they did in the old systems, unless a store is
+ * slow or fails: then they are run all the same.
+ */
+final class PublishBeforeHooks implements RecoveryServices.Hooks {
+
+    private static final Duration PATIENCE = Duration.ofSeconds(2);
+    private static final Set<HookPoint> AFTER = EnumSet.of(
+            HookPoint.POST_TAKE_PRIMARY,
+            HookPoint.POST_PRIMARY_FAILOVER,
+            HookPoint.POST_FAILOVER,
+            HookPoint.POST_GRACEFUL_TAKEOVER);
+
+    private final Publisher publisher;
+    private final RecoveryServices.Hooks hooks;
+
+    PublishBeforeHooks(Publisher publisher, RecoveryServices.Hooks hooks) {
+        this.publisher = publisher;
+        this.hooks = hooks;
+    }
+
+    @Override
+    public RecoveryServices.Hooks ofSet(String name) {
+        return new PublishBeforeHooks(publisher, hooks.ofSet(name));
+    }
+
+    @Override
+    public HookResult run(HookPoint point, HookValues values, Consumer<HookEvent> listener) {
+        if (AFTER.contains(point)) {
+            try {
+                boolean unused = publisher.awaitWrittenWhereItWorks(PATIENCE);
+            } catch (InterruptedException e) {
+                Thread.currentThread().interrupt();
+            }
+        }
+        return hooks.run(point, values, listener);
+    }
+}

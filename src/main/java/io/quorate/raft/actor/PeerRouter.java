@@ -1,0 +1,288 @@
+package io.quorate.raft.actor;
+
+import io.quorate.raft.actor.transport.Freshness;
+import io.quorate.raft.actor.transport.Payload;
+import io.quorate.raft.actor.transport.PeerLink;
+import io.quorate.raft.actor.transport.RaftTransport;
+import io.quorate.raft.actor.transport.WireMessage;
+import io.quorate.raft.core.RaftState;
+import io.quorate.raft.core.membership.Configuration;
+import io.quorate.raft.core.membership.GroupId;
+import io.quorate.raft.core.membership.Incarnation;
+import io.quorate.raft.core.membership.Member;
+import io.quorate.raft.core.membership.NodeId;
+import io.quorate.raft.core.message.AppendRequest;
+import io.quorate.raft.core.message.SnapshotChunk;
+import io.quorate.raft.core.message.TimeoutNow;
+import io.quorate.raft.core.message.VoteRequest;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.OptionalLong;
+import java.util.Set;
+import java.util.TreeSet;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Knows where nodes are, puts headers on what goes out, and lets in only what is fresh, of this group and meant for this
+ * node. For the replica's thread only.
+ */
+final class PeerRouter {
+
+    private static final Logger LOG = LoggerFactory.getLogger(PeerRouter.class);
+
+    /** Senders that are remembered; more can only be strangers. */
+    private static final int MAX_SENDERS = 1_000;
+
+    /** Entries that a founder may write before it notices that nobody hears it. A restarted node has more to lose. */
+    private static final int BEGINNING = 16;
+
+    private record Heard(String address, Incarnation incarnation) {}
+
+    private final RaftNodeSettings settings;
+    private final Incarnation incarnation;
+    private final RaftTransport transport;
+    private final long connection;
+
+    private Optional<Configuration> configuration = Optional.empty();
+    private Optional<GroupId> group = Optional.empty();
+
+    /** The group whose leader filled this node when it had nothing, or only a beginning. */
+    private Optional<GroupId> filledBy = Optional.empty();
+
+    private boolean hasBegun;
+    private final Map<NodeId, PeerLink> links = new HashMap<>();
+    private final Map<NodeId, Freshness> freshness = new HashMap<>();
+    private final Map<NodeId, Heard> heard = new HashMap<>();
+    private long sequence;
+    private final Set<String> reported = new HashSet<>();
+
+    PeerRouter(RaftNodeSettings settings, Incarnation incarnation, RaftTransport transport, long connection) {
+        this.settings = settings;
+        this.incarnation = incarnation;
+        this.transport = transport;
+        this.connection = connection;
+    }
+
+    /**
+     * The state as it is now: who belongs to the group, and whether that is more than an idea of its founder. After a start
+     * the log has to say so: only a group that came to be writes a second configuration.
+     *
+     * <p>After a lost quorum the log, or the snapshot before it, begins with the group that was lost. A node that is still
+     * being filled with it belongs to the group that fills it.
+     */
+    void update(RaftState state) {
+        hasBegun = state.commitIndex() > 0
+                || state.configurationIndex() > Admission.FOUNDING
+                || state.log().lastIndex() > BEGINNING;
+        configuration = state.configurationIndex() > 0 ? state.configuration() : Optional.empty();
+        group = configuration.map(members -> filledBy.orElse(members.group()));
+    }
+
+    Optional<GroupId> group() {
+        return group;
+    }
+
+    /** Sends, or says that it did not. */
+    boolean send(NodeId to, Payload payload, long nowNanos) {
+        Optional<String> address = addressOf(to);
+        if (address.isEmpty() || !link(to).admits(nowNanos)) {
+            return false;
+        }
+        transport.send(address.get(), message(Optional.of(to), payload, nowNanos));
+        return true;
+    }
+
+    /** To whoever is at the address; for those who do not know each other. Not counted; the caller does it rarely. */
+    void sendTo(String address, Payload payload, long nowNanos) {
+        transport.send(address, message(Optional.empty(), payload, nowNanos));
+    }
+
+    private WireMessage message(Optional<NodeId> to, Payload payload, long nowNanos) {
+        return new WireMessage(
+                new WireMessage.Header(
+                        hasBegun ? group : Optional.empty(),
+                        settings.node(),
+                        incarnation,
+                        settings.address(),
+                        to,
+                        connection,
+                        ++sequence,
+                        nowNanos),
+                payload);
+    }
+
+    /** Where a node is: as it said itself if that is its admitted life, else by the log, else by the configuration. */
+    Optional<String> addressOf(NodeId node) {
+        Optional<Member> member = configuration.flatMap(c -> c.member(node));
+        Heard spoken = heard.get(node);
+        if (spoken != null
+                && member.flatMap(Member::incarnation)
+                        .map(spoken.incarnation()::equals)
+                        .orElse(true)) {
+            return Optional.of(spoken.address());
+        }
+        return member.map(m -> m.labels().get(RaftNodeSettings.ADDRESS))
+                .or(() -> settings.nodes().stream()
+                        .filter(peer -> peer.id().equals(node))
+                        .map(Peer::address)
+                        .findFirst());
+    }
+
+    /** All addresses of others that this node has heard of. */
+    Set<String> addresses() {
+        Set<String> all = new TreeSet<>();
+        settings.nodes().forEach(peer -> all.add(peer.address()));
+        configuration.ifPresent(c -> c.members().forEach(m -> addressOf(m.id()).ifPresent(all::add)));
+        all.remove(settings.address());
+        return all;
+    }
+
+    /** Whether the message may be looked at. */
+    boolean admits(WireMessage message, long nowNanos) {
+        WireMessage.Header header = message.header();
+        if (header.to().isPresent() && !header.to().get().equals(settings.node())) {
+            report(
+                    "to " + header.from() + header.to(),
+                    "{} at {} takes this node for {}; this is {}. Check RaftNodes and RaftAdvertise on both",
+                    header.from(),
+                    header.address(),
+                    header.to().get(),
+                    settings.node());
+            return false;
+        }
+        if (header.from().equals(settings.node())) {
+            report(
+                    "self " + header.address(),
+                    "Another process calls itself {}, at {}. Each node needs an id of its own",
+                    header.from(),
+                    header.address());
+            return false;
+        }
+        if (isOfAnotherGroup(header)) {
+            report(
+                    "group " + header.from(),
+                    "Node {} at {} belongs to group {}, this node to group {}: its messages are refused. One of the two"
+                            + " must be emptied",
+                    header.from(),
+                    header.address(),
+                    header.group().get(),
+                    group.get());
+            return false;
+        }
+        if (isStranger(header, message.payload())) {
+            // One that is listed has a new disk, or is heard of for the first time: the group will let it in.
+            if (!isListed(header.from())) {
+                report(
+                        "stranger " + header.from(),
+                        "Node {} at {} is not known here: its messages are refused",
+                        header.from(),
+                        header.address());
+            }
+            return false;
+        }
+        boolean fresh = isFresh(header, nowNanos);
+        if (fresh && !hasBegun && fills(message.payload())) {
+            filledBy = header.group();
+        }
+        return fresh;
+    }
+
+    private static boolean fills(Payload payload) {
+        return payload instanceof Payload.Protocol protocol
+                && (protocol.message() instanceof AppendRequest || protocol.message() instanceof SnapshotChunk);
+    }
+
+    /**
+     * A group that came to be hears nothing from another one, whoever its configuration names: the other's log may have
+     * other entries under the same numbers and terms. But a founder that was cut off before anybody heard of its founding
+     * has only a beginning, which gives way to the group that the others founded: that of nodes which its own configuration
+     * names, in this life or in none yet. (Of several such beginnings at most one was agreed on: their votes were those of
+     * one list.) Until then it speaks for no group.
+     */
+    private boolean isOfAnotherGroup(WireMessage.Header header) {
+        return group.isPresent()
+                && header.group().isPresent()
+                && !group.equals(header.group())
+                && (hasBegun || !mayBelongHere(header));
+    }
+
+    private boolean mayBelongHere(WireMessage.Header header) {
+        return configuration
+                .flatMap(c -> c.member(header.from()))
+                .filter(member ->
+                        member.incarnation().map(header.incarnation()::equals).orElse(true))
+                .isPresent();
+    }
+
+    private boolean isMember(WireMessage.Header header) {
+        return configuration
+                .flatMap(c -> c.member(header.from()))
+                .filter(member -> member.is(header.from(), header.incarnation()))
+                .isPresent();
+    }
+
+    /** Of no group, and named neither in the log nor in the configuration; or one that would lead a group that has begun. */
+    private boolean isStranger(WireMessage.Header header, Payload payload) {
+        if (header.group().isPresent() || payload instanceof Payload.Hello) {
+            return false;
+        }
+        return !isListed(header.from()) || (hasBegun && wantsToLead(payload) && !isMember(header));
+    }
+
+    private boolean isListed(NodeId node) {
+        return configuration.flatMap(c -> c.member(node)).isPresent()
+                || settings.nodes().stream().anyMatch(peer -> peer.id().equals(node));
+    }
+
+    private static boolean wantsToLead(Payload payload) {
+        return payload instanceof Payload.Protocol protocol
+                && (fills(payload)
+                        || protocol.message() instanceof VoteRequest
+                        || protocol.message() instanceof TimeoutNow);
+    }
+
+    private boolean isFresh(WireMessage.Header header, long nowNanos) {
+        if (heard.size() >= MAX_SENDERS && !heard.containsKey(header.from())) {
+            return false;
+        }
+        boolean fresh = freshness
+                .computeIfAbsent(
+                        header.from(), unused -> new Freshness(settings.raft().electionTimeout()))
+                .accept(header, nowNanos);
+        if (fresh) {
+            heard.put(header.from(), new Heard(header.address(), header.incarnation()));
+            link(header.from()).heard(nowNanos);
+        }
+        return fresh;
+    }
+
+    boolean isActive(NodeId node, long nowNanos) {
+        PeerLink link = links.get(node);
+        return link != null && link.isActive(nowNanos);
+    }
+
+    /** When it was heard last; empty when never since the start. */
+    OptionalLong heardAtNanos(NodeId node) {
+        PeerLink link = links.get(node);
+        return link == null ? OptionalLong.empty() : link.heardAtNanos();
+    }
+
+    private PeerLink link(NodeId node) {
+        return Objects.requireNonNull(links.computeIfAbsent(
+                node,
+                unused -> new PeerLink(
+                        settings.raft().electionTimeout().toNanos(),
+                        settings.raft().heartbeat().toNanos())));
+    }
+
+    /** Once per subject. */
+    void report(String subject, String text, Object... arguments) {
+        if (reported.size() < MAX_SENDERS && reported.add(subject)) {
+            LOG.error(text, arguments);
+        }
+    }
+}

@@ -1,0 +1,46 @@
+package io.quorate.readiness;
+
+import akka.actor.typed.ActorSystem;
+import io.quorate.concurrent.PeriodicTask;
+import io.quorate.log.ReplicatedLog;
+import io.quorate.model.Member;
+import io.quorate.model.Topology;
+import io.quorate.readmodel.ReadModel;
+import io.quorate.recovery.plan.IncompleteData;
+import io.quorate.statemachine.NoteChange;
+import java.time.Duration;
+import java.util.List;
+
+/**
+ * Tags each replica that is filtered or below a filtered server, so that the missing rows stay known after the filter is
+ * removed or the replica is moved. Only an operator removes the tag.
+ */
+public final class IncompleteDataTags {
+
+    private static final Duration EVERY = Duration.ofSeconds(1);
+
+    private IncompleteDataTags() {}
+
+    /** The next round repeats a proposal that failed. */
+    public static void start(ActorSystem<?> system, ReadModel readModel, ReplicatedLog log) {
+        PeriodicTask.each(EVERY, system, "Tagging of filtered replicas failed", () -> {
+            if (readModel.leadership().isLeader()) {
+                readModel
+                        .view()
+                        .clusters()
+                        .forEach(cluster -> missing(cluster.topology()).forEach(log::propose));
+            }
+        });
+    }
+
+    static List<NoteChange.PutTag> missing(Topology topology) {
+        return topology.primary().stream()
+                .flatMap(primary -> topology.members().stream()
+                        .filter(Member::isLastCheckValid)
+                        .filter(member -> !member.annotations().tags().containsKey(IncompleteData.TAG))
+                        .filter(member -> IncompleteData.filterBetween(member, primary, topology)
+                                .isPresent()))
+                .map(member -> new NoteChange.PutTag(member.key(), IncompleteData.TAG, "filtered"))
+                .toList();
+    }
+}

@@ -1,0 +1,149 @@
+package io.quorate.readiness;
+
+import io.quorate.api.v2.ReadinessDocument;
+import io.quorate.api.v2.ReadinessDocument.FleetReadiness;
+import io.quorate.api.v2.WhyDocument;
+import io.quorate.log.Leadership;
+import io.quorate.operations.executor.PlanPreview;
+import io.quorate.operations.plan.Preview;
+import io.quorate.readmodel.ClusterView;
+import io.quorate.readmodel.FleetView;
+import io.quorate.readmodel.ReadModel;
+import io.quorate.recovery.plan.RecoveryGate;
+import io.quorate.recovery.plan.outlook.Outlook;
+import io.quorate.recovery.plan.outlook.Outlooks;
+import io.quorate.recovery.plan.outlook.Readiness;
+import io.quorate.service.port.ReadinessQueries;
+import io.quorate.statemachine.ClusterBook;
+import io.quorate.statemachine.ClusterState;
+import io.quorate.statemachine.Notes;
+import io.quorate.statemachine.RecoveryHistory;
+import io.quorate.supervision.GroupNeighbours;
+import java.time.Duration;
+import java.time.Instant;
+import java.time.InstantSource;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Function;
+import java.util.function.Supplier;
+
+/**
+ * Answers from the newest view. What is asked of the whole fleet may be an older answer, given again for twenty times as
+ * long as it took to make: with a thousand clusters that is ten seconds, and whoever asks without a break costs a
+ * twentieth of a processor. A switch, a note, a policy, a recovery or another leader ends it at once.
+ */
+public final class LiveReadiness implements ReadinessQueries {
+
+    /** How much longer an answer about the fleet holds than it took. */
+    private static final int PAUSE = 20;
+
+    private final ReadModel readModel;
+    private final Function<ClusterView, Outlooks.Rules> rules;
+    private final Supplier<NamedFilters> filters;
+    private final InstantSource clock;
+    private Optional<Kept> kept = Optional.empty();
+
+    /** What was last said of the fleet, and what it rested on beside the servers. */
+    private record Kept(
+            RecoveryHistory recoveries,
+            Notes notes,
+            ClusterBook clusters,
+            Leadership leadership,
+            Instant until,
+            FleetReadiness answer) {
+
+        boolean holds(ReadModel now, Instant at) {
+            return at.isBefore(until)
+                    && recoveries.equals(now.state().recoveries())
+                    && notes.equals(now.state().notes())
+                    && clusters.equals(now.state().clusters())
+                    && leadership.equals(now.leadership());
+        }
+    }
+
+    /**
+     * @param rules what is set for a cluster; asked at each question
+     * @param filters likewise
+     */
+    public LiveReadiness(
+            ReadModel readModel,
+            Function<ClusterView, Outlooks.Rules> rules,
+            Supplier<NamedFilters> filters,
+            InstantSource clock) {
+        this.readModel = readModel;
+        this.rules = rules;
+        this.filters = filters;
+        this.clock = clock;
+    }
+
+    @Override
+    public Optional<ReadinessDocument> readiness(ClusterView cluster) {
+        Readiness readiness = Readiness.of(outlooks(cluster, clock.instant()));
+        return Optional.of(ReadinessDocument.of(readiness, outlook -> steps(outlook, cluster)));
+    }
+
+    private static List<Preview.Line> steps(Outlook outlook, ClusterView cluster) {
+        return outlook.succession()
+                .script()
+                .map(script -> PlanPreview.lines(script.plan(), cluster.topology()))
+                .orElse(List.of());
+    }
+
+    @Override
+    public Optional<WhyDocument> why(ClusterView cluster) {
+        Instant now = clock.instant();
+        Outlooks outlooks = outlooks(cluster, now);
+        List<Outlook> failures = outlooks.present();
+        return Optional.of(WhyDocument.of(
+                Readiness.of(outlooks),
+                Remarks.of(cluster, failures, readModel.view(), now),
+                failures,
+                readModel.state().recoveries()));
+    }
+
+    @Override
+    public synchronized FleetReadiness readiness(FleetView fleet) {
+        Instant now = clock.instant();
+        Optional<Kept> still = kept.filter(k -> k.holds(readModel, now));
+        if (still.isPresent()) {
+            return still.get().answer();
+        }
+        ClusterState state = readModel.state();
+        Leadership leadership = readModel.leadership();
+        FleetReadiness answer = ask(fleet, now);
+        Instant end = clock.instant();
+        Instant until = end.plus(Duration.between(now, end).multipliedBy(PAUSE));
+        kept = Optional.of(new Kept(state.recoveries(), state.notes(), state.clusters(), leadership, until, answer));
+        return answer;
+    }
+
+    private FleetReadiness ask(FleetView fleet, Instant now) {
+        List<Readiness> clusters = fleet.clusters().stream()
+                .map(cluster -> Readiness.of(outlooks(cluster, now)))
+                .toList();
+        return FleetReadiness.of(now, clusters, filters.get().idle(fleet));
+    }
+
+    private Outlooks outlooks(ClusterView cluster, Instant now) {
+        RecoveryHistory history = readModel.state().recoveries();
+        return new Outlooks(
+                rules.apply(cluster),
+                new Outlooks.Scene(
+                        cluster.topology(),
+                        cluster.alias(),
+                        cluster.domain(),
+                        cluster.diagnoses(),
+                        new RecoveryGate.Facts(
+                                history.areDisabled(),
+                                history.recoveries(),
+                                history.servers().byKey()),
+                        leader(),
+                        now),
+                (topology, failed) -> GroupNeighbours.added(topology, failed, readModel.view()));
+    }
+
+    private Optional<String> leader() {
+        var leadership = readModel.leadership();
+        return leadership.isLeader() ? Optional.of(leadership.leader().orElse("this node")) : leadership.leader();
+    }
+}

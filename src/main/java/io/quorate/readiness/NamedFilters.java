@@ -1,0 +1,89 @@
+package io.quorate.readiness;
+
+import io.quorate.config.Configuration;
+import io.quorate.model.ClusterFilter;
+import io.quorate.model.InstanceKey;
+import io.quorate.model.Member;
+import io.quorate.model.UserPattern;
+import io.quorate.policy.Setting;
+import io.quorate.readmodel.ClusterView;
+import io.quorate.readmodel.FleetView;
+import io.quorate.recovery.plan.outlook.IdleEntry;
+import io.quorate.recovery.plan.outlook.IdleEntry.Named;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+
+/**
+ * The filters of the configuration that should find something which is known, by key. Those that keep servers from being
+ * discovered are not among them: what they find is never known.
+ *
+ * @param clusters those that name clusters
+ * @param hosts those that are looked for in the host's name
+ * @param servers those that are looked for in {@code host:port}
+ */
+public record NamedFilters(
+        Map<String, ClusterFilter> clusters,
+        Map<String, Map<String, UserPattern>> hosts,
+        Map<String, Map<String, UserPattern>> servers) {
+
+    public static final NamedFilters NONE = new NamedFilters(Map.of(), Map.of(), Map.of());
+
+    public static NamedFilters of(Configuration c) {
+        Map<String, ClusterFilter> clusters = new LinkedHashMap<>();
+        for (String key : List.of("RecoverMasterClusterFilters", "RecoverIntermediateMasterClusterFilters")) {
+            clusters.put(key, ClusterFilter.of(c.texts(key)));
+        }
+        Map<String, Map<String, UserPattern>> servers = new LinkedHashMap<>();
+        for (String key :
+                List.of("PromotionIgnoreHostnameFilters", "ProblemIgnoreHostnameFilters", "OSCIgnoreHostnameFilters")) {
+            servers.put(key, patterns(key, c));
+        }
+        String ignored = "RecoveryIgnoreHostnameFilters";
+        return new NamedFilters(clusters, Map.of(ignored, patterns(ignored, c)), servers);
+    }
+
+    /** By the texts as they were written. */
+    private static Map<String, UserPattern> patterns(String key, Configuration c) {
+        Map<String, UserPattern> patterns = new LinkedHashMap<>();
+        List<String> texts = c.texts(key);
+        for (int i = 0; i < texts.size(); i++) {
+            patterns.put(texts.get(i), c.patterns(key).get(i));
+        }
+        return patterns;
+    }
+
+    /** Entries that find nothing in the fleet; none while the fleet is empty. */
+    public List<IdleEntry> idle(FleetView fleet) {
+        if (fleet.clusters().isEmpty()) {
+            return List.of();
+        }
+        List<Named> known = fleet.clusters().stream()
+                .map(cluster -> new Named(cluster.name(), cluster.alias()))
+                .toList();
+        List<IdleEntry> idle = new ArrayList<>();
+        clusters.forEach((key, filter) -> idle.addAll(IdleEntry.ofClusters(key, filter, known)));
+        hosts.forEach(
+                (key, patterns) -> idle.addAll(IdleEntry.ofHosts(key, patterns, fleet.keys(), InstanceKey::host)));
+        servers.forEach(
+                (key, patterns) -> idle.addAll(IdleEntry.ofHosts(key, patterns, fleet.keys(), InstanceKey::toString)));
+        fleet.clusters().forEach(cluster -> idle.addAll(ofPolicy(cluster)));
+        return idle;
+    }
+
+    /** What a cluster's own policy looks for, among its own servers. */
+    private static List<IdleEntry> ofPolicy(ClusterView cluster) {
+        String label = Setting.NEVER_PROMOTE.label();
+        String text = cluster.settings().getOrDefault(label, "");
+        List<InstanceKey> servers =
+                cluster.topology().members().stream().map(Member::key).toList();
+        return text.isEmpty()
+                ? List.of()
+                : IdleEntry.ofHosts(
+                        label + " of " + cluster.alias(),
+                        Map.of(text, UserPattern.compile(text)),
+                        servers,
+                        InstanceKey::toString);
+    }
+}

@@ -1,0 +1,45 @@
+package io.quorate.service;
+
+import io.quorate.api.v2.ProblemCode;
+import io.quorate.log.ChangeRejected;
+import io.quorate.log.LogUnavailable;
+import io.quorate.log.OutcomeUnknown;
+import java.util.concurrent.CompletionException;
+
+/** What to tell a person about something that was thrown. */
+public final class Failures {
+
+    private Failures() {}
+
+    public static Throwable cause(Throwable thrown) {
+        return thrown instanceof CompletionException && thrown.getCause() != null ? thrown.getCause() : thrown;
+    }
+
+    /** Throws it again when it tells what became of the request: there is one answer for that, whatever was asked. */
+    public static void passOn(Throwable thrown) {
+        Throwable cause = cause(thrown);
+        if (cause instanceof LogUnavailable unavailable) {
+            throw unavailable;
+        }
+        if (cause instanceof ChangeRejected rejected) {
+            throw rejected;
+        }
+        if (cause instanceof OutcomeUnknown unknown) {
+            throw unknown;
+        }
+    }
+
+    public static ProblemCode code(ChangeRejected rejected) {
+        return switch (rejected.reason()) {
+            case INVALID -> ProblemCode.INVALID_REQUEST;
+            case TOO_LARGE -> ProblemCode.BODY_TOO_LONG;
+            case STORE_FULL -> ProblemCode.STORE_FULL;
+            case REQUEST_ID_REUSED -> ProblemCode.REQUEST_ID_REUSED;
+        };
+    }
+
+    public static String sentence(Throwable thrown) {
+        String message = cause(thrown).getMessage();
+        return message == null || message.isBlank() ? cause(thrown).getClass().getSimpleName() : message;
+    }
+}

@@ -1,0 +1,40 @@
+package io.quorate.service.local;
+
+import akka.actor.typed.ActorRef;
+import akka.actor.typed.ActorSystem;
+import akka.actor.typed.javadsl.AskPattern;
+import io.quorate.operations.plan.OperationPolicy;
+import io.quorate.operations.query.ServerQueries;
+import io.quorate.operations.run.OperationReport;
+import io.quorate.operations.run.OperationRequest;
+import io.quorate.operations.run.Operations;
+import io.quorate.service.port.OperationCommands;
+import java.time.Duration;
+import java.util.concurrent.CompletionStage;
+import java.util.function.Supplier;
+
+/** What the HTTP surface asks of operations. */
+public record OperatorOperations(
+        ActorSystem<?> system,
+        ActorRef<Operations.Command> operations,
+        Supplier<OperationPolicy> rules,
+        ServerQueries questions)
+        implements OperationCommands {
+
+    /** An operation on many replicas that lag may take long; it goes on when nobody waits for its answer any more. */
+    private static final Duration PATIENCE = Duration.ofMinutes(30);
+
+    @Override
+    public OperationPolicy policy() {
+        return rules.get();
+    }
+
+    @Override
+    public CompletionStage<OperationReport> run(OperationRequest request) {
+        return AskPattern.ask(
+                operations,
+                (ActorRef<OperationReport> replyTo) -> new Operations.Run(request, replyTo),
+                PATIENCE,
+                system.scheduler());
+    }
+}

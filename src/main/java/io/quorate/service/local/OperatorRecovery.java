@@ -1,0 +1,92 @@
+package io.quorate.service.local;
+
+import akka.actor.typed.ActorRef;
+import akka.actor.typed.ActorSystem;
+import akka.actor.typed.javadsl.AskPattern;
+import io.quorate.model.InstanceKey;
+import io.quorate.model.RecoveryRecord;
+import io.quorate.operations.run.RequestBook;
+import io.quorate.recovery.run.Ended;
+import io.quorate.recovery.run.OnRequest;
+import io.quorate.service.port.ReadinessQueries;
+import io.quorate.service.port.RecoveryCommands;
+import io.quorate.service.port.TakeoverCommands;
+import io.quorate.supervision.Supervisors;
+import java.time.Duration;
+import java.util.Optional;
+import java.util.concurrent.CompletionStage;
+
+/**
+ * What the HTTP surface asks of recovery, put to the supervisors.
+ *
+ * @param request under whose id it is asked; empty for as often as it is asked
+ */
+public record OperatorRecovery(
+        ActorSystem<?> system,
+        ActorRef<Supervisors.Command> supervisors,
+        OperatorTakeovers planned,
+        ReadinessQueries foresight,
+        OnRequest onRequest,
+        Optional<RequestBook.Request> request)
+        implements RecoveryCommands {
+
+    /** A recovery may wait for relay logs and hooks; it goes on when nobody waits for its answer any more. */
+    private static final Duration PATIENCE = Duration.ofMinutes(30);
+
+    @Override
+    public RecoveryCommands under(RequestBook.Request named) {
+        return new OperatorRecovery(system, supervisors, planned, foresight, onRequest, Optional.of(named));
+    }
+
+    @Override
+    public TakeoverCommands takeovers() {
+        return request.<TakeoverCommands>map(named -> new IdempotentTakeovers(planned, onRequest, named))
+                .orElse(planned);
+    }
+
+    @Override
+    public CompletionStage<Recovered> recover(InstanceKey failed, Optional<InstanceKey> candidate, boolean skipHooks) {
+        return request.map(named -> onRequest.once(named, new Form(), () -> ask(failed, candidate, skipHooks)))
+                .orElseGet(() -> ask(failed, candidate, skipHooks))
+                .thenApply(OperatorRecovery::told);
+    }
+
+    private CompletionStage<Ended> ask(InstanceKey failed, Optional<InstanceKey> candidate, boolean skipHooks) {
+        return AskPattern.ask(
+                supervisors,
+                (ActorRef<Ended> replyTo) -> new Supervisors.Recover(failed, candidate, skipHooks, replyTo),
+                PATIENCE,
+                system.scheduler());
+    }
+
+    private static final class Form implements OnRequest.Form<Ended> {
+        @Override
+        public Optional<String> uid(Ended answer) {
+            return answer instanceof Ended.NotAttempted ? Optional.empty() : Optional.of(answer.uid());
+        }
+
+        @Override
+        public Ended ended(String uid, RecoveryRecord.Result result) {
+            return new Ended.Completed(uid, result);
+        }
+
+        @Override
+        public Ended refused(String reason) {
+            return new Ended.NotAttempted("", reason);
+        }
+    }
+
+    private static Recovered told(Ended ended) {
+        if (ended instanceof Ended.Completed completed) {
+            RecoveryRecord.Result result = completed.result();
+            return new Recovered(
+                    result.successor(),
+                    result.successor()
+                            .map(key -> "Recovered; " + key + " is promoted")
+                            .orElse("Recovery attempted, but no instance promoted: "
+                                    + String.join("; ", result.errors())));
+        }
+        String reason = ended instanceof Ended.NotAttempted not ? not.reason() : ((Ended.BrokenOff) ended).reason();
+        return new Recovered(Optional.empty(), reason);
+    }
+}

@@ -1,0 +1,83 @@
+package io.quorate.service.port;
+
+import io.quorate.model.BinlogCoordinates;
+import io.quorate.model.InstanceKey;
+import io.quorate.model.gtid.OracleGtidSet;
+import io.quorate.operations.plan.Checked;
+import io.quorate.operations.plan.Equivalences;
+import io.quorate.operations.plan.RefusalCode;
+import io.quorate.operations.query.LogQueries;
+import io.quorate.operations.query.ServerQueries;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+
+/** Questions to the servers of a node that watches none. */
+final class NoServerQueries implements ServerQueries {
+
+    @Override
+    public CompletionStage<Checked<List<String>>> errantLogs(InstanceKey key) {
+        return none();
+    }
+
+    @Override
+    public CompletionStage<Checked<Scripts>> transactions(
+            InstanceKey key, OracleGtidSet wanted, Optional<BinlogCoordinates> from, int most) {
+        return none();
+    }
+
+    @Override
+    public CompletionStage<Checked<List<String>>> restartStatements(InstanceKey key, String statement) {
+        return none();
+    }
+
+    @Override
+    public CompletionStage<Checked<BinlogCoordinates>> awaitPosition(
+            InstanceKey key, BinlogCoordinates wanted, Duration limit) {
+        return none();
+    }
+
+    @Override
+    public LogQueries logs() {
+        return new LogQueries() {
+            @Override
+            public CompletionStage<Checked<Entry>> lastMarker(InstanceKey key) {
+                return none();
+            }
+
+            @Override
+            public CompletionStage<Checked<Entry>> find(InstanceKey key, String text) {
+                return none();
+            }
+
+            @Override
+            public CompletionStage<Checked<Entry>> lastExecuted(InstanceKey key) {
+                return none();
+            }
+
+            @Override
+            public CompletionStage<Checked<BinlogCoordinates>> correlate(
+                    InstanceKey key, InstanceKey other, Optional<BinlogCoordinates> at) {
+                return none();
+            }
+
+            @Override
+            public CompletionStage<Checked<List<BinlogCoordinates>>> correlateRelayLogs(
+                    InstanceKey key, InstanceKey other, Optional<BinlogCoordinates> at) {
+                return none();
+            }
+
+            @Override
+            public List<Equivalences.Place> equivalents(InstanceKey server, BinlogCoordinates at) {
+                return List.of();
+            }
+        };
+    }
+
+    private static <T> CompletionStage<Checked<T>> none() {
+        return CompletableFuture.completedFuture(
+                Checked.refused(RefusalCode.UNKNOWN_SERVER, "this node watches no servers (quorate kv)"));
+    }
+}

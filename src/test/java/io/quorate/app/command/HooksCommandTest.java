@@ -1,0 +1,62 @@
+package io.quorate.app.command;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.quorate.app.Main;
+import java.io.IOException;
+import java.io.PrintWriter;
+import java.io.StringWriter;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import picocli.CommandLine;
+
+class HooksCommandTest {
+
+    @TempDir
+    private Path folder;
+
+    private final StringWriter out = new StringWriter();
+    private final StringWriter err = new StringWriter();
+
+    @BeforeEach
+    void write() throws IOException {
+        Files.writeString(folder.resolve("quorate.conf.json"), """
+                {"BackendDB": "sqlite", "SQLite3DataFile": "%s", "MySQLTopologyUser": "me", "MySQLTopologyPassword": "secret",
+                 "PreFailoverProcesses": ["echo everybody"],
+                 "PostFailoverProcesses": ["echo dba"],
+                 "HookSets": {"billing": {"PostFailoverProcesses": ["echo accounting"]}}}
+                """.formatted(folder.resolve("q.db")));
+    }
+
+    private int test(String... options) {
+        CommandLine line = Main.commandLine().setOut(new PrintWriter(out, true)).setErr(new PrintWriter(err, true));
+        String[] words = new String[options.length + 4];
+        words[0] = "hooks";
+        words[1] = "test";
+        words[2] = "--config";
+        words[3] = folder.resolve("quorate.conf.json").toString();
+        System.arraycopy(options, 0, words, 4, options.length);
+        return line.execute(words);
+    }
+
+    @Test
+    void thoseOfASetAreTriedWithThoseThatItLeavesOut() {
+        assertThat(test("--set", "billing")).isZero();
+        assertThat(out.toString()).contains("echo accounting", "echo everybody").doesNotContain("echo dba");
+    }
+
+    @Test
+    void withoutOneThoseOutsideOfSetsAreTried() {
+        assertThat(test()).isZero();
+        assertThat(out.toString()).contains("echo dba", "echo everybody").doesNotContain("echo accounting");
+    }
+
+    @Test
+    void aSetThatNobodyDefinedIsSaidSo() {
+        assertThat(test("--set", "bling")).isEqualTo(CommandLine.ExitCode.USAGE);
+        assertThat(err.toString()).contains("--set bling: HookSets defines billing");
+    }
+}

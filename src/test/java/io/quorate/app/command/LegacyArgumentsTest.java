@@ -1,0 +1,39 @@
+package io.quorate.app.command;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import java.util.List;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+class LegacyArgumentsTest {
+
+    private static List<String> words(String line) {
+        return List.of(line.split(" "));
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "--verbose http, server",
+        "-config /etc/o.json -debug http, server --config /etc/o.json",
+        "--config=a --config b --discovery=true http, server --config a --config b",
+        "-version, --version",
+    })
+    void startsAsTheOldServiceScriptsSay(String old, String ours) {
+        assertThat(LegacyArguments.translated(words(old))).isEqualTo(words(ours));
+    }
+
+    @ParameterizedTest
+    @CsvSource({"http", "http --config a", "server --config a", "-c clusters", "--verbose", "--config", "--wrong http"})
+    void leavesAloneWhatIsNotMeant(String line) {
+        assertThat(LegacyArguments.translated(words(line))).isEqualTo(words(line));
+    }
+
+    @Test
+    void refusesToWatchNothing() {
+        assertThatThrownBy(() -> LegacyArguments.translated(words("-discovery=false http")))
+                .hasMessageContaining("discovery");
+    }
+}

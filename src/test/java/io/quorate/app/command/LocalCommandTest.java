@@ -1,0 +1,81 @@
+package io.quorate.app.command;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.quorate.app.Main;
+import io.quorate.client.ScriptedNode;
+import java.io.ByteArrayOutputStream;
+import java.io.IOException;
+import java.io.PrintStream;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Which node {@code quorate -c} asks, and when it does not. */
+class LocalCommandTest {
+
+    @TempDir
+    private Path folder;
+
+    private final ScriptedNode node = new ScriptedNode().answer("clusters-info", "[]");
+    private final ByteArrayOutputStream err = new ByteArrayOutputStream();
+
+    @AfterEach
+    void stop() {
+        node.close();
+    }
+
+    private int run(String more, String... arguments) throws IOException {
+        Path file = folder.resolve("quorate.conf.json");
+        String address = node.address().substring("http://".length());
+        Files.writeString(
+                file,
+                "{\"BackendDB\": \"sqlite\", \"SQLite3DataFile\": \"" + folder.resolve("q.db")
+                        + "\", \"ListenAddress\": \""
+                        + address + "\", \"AuthenticationMethod\": \"basic\", \"HTTPAuthUser\": \"me\","
+                        + " \"HTTPAuthPassword\": \"secret\"" + more + "}");
+        List<String> line = new java.util.ArrayList<>(List.of("-config", file.toString()));
+        line.addAll(List.of(arguments));
+        return LocalCommand.run(line, new PrintStream(err, true, StandardCharsets.UTF_8));
+    }
+
+    private String raft() {
+        return ", \"RaftEnabled\": true, \"RaftBind\": \"127.0.0.1\", \"RaftNodes\": [\"127.0.0.1\"], \"RaftDataDir\":"
+                + " \""
+                + folder + "\"";
+    }
+
+    @Test
+    void asksTheNodeOfTheConfigurationWithItsCredentials() throws IOException {
+        assertThat(run("", "-c", "clusters")).isZero();
+        assertThat(node.paths()).containsExactly("clusters-info");
+        assertThat(node.asked().get(0).header("Authorization")).contains("Basic bWU6c2VjcmV0");
+    }
+
+    @Test
+    void helpKnowsTheOldCommandsAndTheNewOnes() {
+        assertThat(Main.execute(List.of("help", "relocate"))).isZero();
+        assertThat(Main.execute(List.of("help", "check-config"))).isZero();
+        assertThat(Main.execute(List.of("help", "no-such-command"))).isEqualTo(2);
+    }
+
+    @Test
+    void namesServersWithTheConfiguredPort() throws IOException {
+        node.answer("instance/db1/3307", "{}");
+        run(", \"DefaultInstancePort\": 3307", "-c", "which-instance", "-i", "db1");
+        assertThat(node.paths()).containsExactly("instance/db1/3307");
+    }
+
+    @Test
+    void refusesInAGroupUnlessToldOtherwise() throws IOException {
+        assertThat(run(raft(), "-c", "clusters")).isEqualTo(1);
+        assertThat(err.toString(StandardCharsets.UTF_8)).contains("RaftEnabled").contains("quorate-client");
+        assertThat(node.paths()).isEmpty();
+        assertThat(run(raft(), "-ignore-raft-setup", "-c", "clusters")).isZero();
+        assertThat(node.paths()).containsExactly("clusters-info");
+    }
+}

@@ -1,0 +1,28 @@
+package io.quorate.app.command;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.quorate.client.Credentials;
+import org.junit.jupiter.api.Test;
+import picocli.CommandLine;
+
+class NodeClientTest {
+
+    private static NodeClient given(String... options) {
+        return CommandLine.populateCommand(new NodeClient(), options);
+    }
+
+    @Test
+    void aPasswordInTheAddressIsSentAndNeverShown() {
+        NodeClient client = given("--url", "https://ops:s%40cret@[::1]:3000/api/");
+        assertThat(client.base()).isEqualTo("https://[::1]:3000");
+        assertThat(client.credentials()).contains(Credentials.basic("ops", "s@cret"));
+    }
+
+    @Test
+    void theOptionCountsMoreThanTheAddress() {
+        NodeClient client = given("--url", "node1:3000", "--user", "ann:a:b");
+        assertThat(client.base()).isEqualTo("http://node1:3000");
+        assertThat(client.credentials()).contains(Credentials.basic("ann", "a:b"));
+    }
+}

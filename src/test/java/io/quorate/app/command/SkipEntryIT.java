@@ -1,0 +1,165 @@
+package io.quorate.app.command;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import akka.actor.typed.ActorSystem;
+import akka.actor.typed.javadsl.Behaviors;
+import com.fasterxml.jackson.databind.ObjectMapper;
+import com.typesafe.config.ConfigFactory;
+import io.quorate.config.Configuration;
+import io.quorate.config.ConfigurationLoader;
+import io.quorate.config.Surroundings;
+import io.quorate.config.mapping.ToJournal;
+import io.quorate.config.mapping.ToRaft;
+import io.quorate.log.RaftLog;
+import io.quorate.raft.actor.AkkaSettings;
+import io.quorate.raft.actor.RaftNode;
+import io.quorate.raft.actor.RaftNodeSettings;
+import io.quorate.raft.core.log.Bytes;
+import io.quorate.raft.core.log.DurableState;
+import io.quorate.raft.core.log.Entry;
+import io.quorate.raft.core.log.Write;
+import io.quorate.sandbox.FreePort;
+import io.quorate.statemachine.Change;
+import io.quorate.statemachine.ClusterState;
+import io.quorate.statemachine.Formats;
+import io.quorate.statemachine.HousekeepingChange;
+import io.quorate.statemachine.KeyValueChange;
+import io.quorate.statemachine.StateCodec;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Function;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import picocli.CommandLine;
+
+/** {@code quorate raft skip-entry} on a real journal. */
+class SkipEntryIT {
+
+    @TempDir
+    private Path folder;
+
+    private Path file;
+    private Configuration configuration;
+
+    @BeforeEach
+    void startWithASnapshot() throws IOException {
+        file = folder.resolve("node.json");
+        new ObjectMapper()
+                .writeValue(
+                        file.toFile(),
+                        Map.of(
+                                "BackendDB",
+                                "sqlite",
+                                "SQLite3DataFile",
+                                folder.resolve("quorate.db").toString(),
+                                "RaftEnabled",
+                                true,
+                                "RaftDataDir",
+                                folder.toString(),
+                                "RaftBind",
+                                "127.0.0.1:" + FreePort.take()));
+        configuration = new ConfigurationLoader(Surroundings.ofProcess())
+                .load(file)
+                .configuration()
+                .orElseThrow();
+        run(log -> leading(log).thenCompose(led -> log.propose(put("before"))).thenCompose(done -> log.snapshot()));
+    }
+
+    @Test
+    void theNodeGetsPastTheEntryAndKeepsTheRest() {
+        long bad = append("nonsense".getBytes(StandardCharsets.UTF_8));
+        long good = append(StateCodec.encode(put("after")));
+        assertThat(run(RaftLog::failed)).contains(Long.toString(bad), "skip-entry");
+
+        assertThat(skip()).isEqualTo(2);
+        assertThat(skip("--index=" + good)).isEqualTo(2);
+        assertThat(skip("--index=" + bad)).isZero();
+
+        ClusterState state = run(
+                log -> leading(log).thenCompose(led -> log.propose(put("new"))).thenApply(done -> log.state()));
+        assertThat(state.keyValues().pairs()).containsOnlyKeys("before", "after", "new");
+    }
+
+    @Test
+    void anEntryOfANewerFormatIsNotSkipped() {
+        long newer = append(StateCodec.encode(new HousekeepingChange.ActivateFormat(Formats.CURRENT + 1)));
+
+        assertThat(skip("--index=" + newer)).isEqualTo(1);
+        try (StoppedNode node = StoppedNode.open(configuration)) {
+            assertThat(UnreadableEntry.find(node.durable(), node.snapshot()))
+                    .get()
+                    .matches(UnreadableEntry::needsUpgrade);
+        }
+    }
+
+    private static Change put(String key) {
+        return new KeyValueChange.PutKeyValues(new TreeMap<>(Map.of(key, "1")));
+    }
+
+    private int skip(String... options) {
+        return new CommandLine(new RaftCommand())
+                .execute(Stream.concat(Stream.of("skip-entry", "--config", file.toString()), Stream.of(options))
+                        .toArray(String[]::new));
+    }
+
+    private long append(byte[] change) {
+        // A leading zero marks a command for the state machine.
+        Bytes data = Bytes.owning(
+                ByteBuffer.allocate(1 + change.length).put((byte) 0).put(change).array());
+        try (StoppedNode node = StoppedNode.open(configuration)) {
+            DurableState durable = node.durable();
+            long index = durable.log().lastIndex() + 1;
+            node.write(List.of(new Write.Splice(
+                    index,
+                    List.of(new Entry(
+                            index,
+                            durable.term(),
+                            durable.lastStampMillis(),
+                            new Entry.Command(Optional.empty(), data))))));
+            return index;
+        }
+    }
+
+    private static CompletionStage<Boolean> leading(RaftLog log) {
+        CompletableFuture<Boolean> leads = new CompletableFuture<>();
+        log.onLeadership(now -> {
+            if (now.isLeader()) {
+                leads.complete(true);
+            }
+        });
+        return leads;
+    }
+
+    private <T> T run(Function<RaftLog, CompletionStage<T>> work) {
+        RaftNodeSettings settings = ToRaft.settings(configuration);
+        RaftLog log = new RaftLog(settings);
+        CompletableFuture<T> result = work.apply(log).toCompletableFuture();
+        ActorSystem<Void> system = ActorSystem.create(
+                Behaviors.setup(context -> {
+                    context.spawn(log.behavior(), RaftNode.NAME);
+                    return Behaviors.empty();
+                }),
+                AkkaSettings.SYSTEM,
+                ToJournal.config(configuration)
+                        .withFallback(AkkaSettings.of(settings))
+                        .withFallback(ConfigFactory.load()));
+        try {
+            return result.orTimeout(60, TimeUnit.SECONDS).join();
+        } finally {
+            system.terminate();
+            system.getWhenTerminated().toCompletableFuture().join();
+        }
+    }
+}

@@ -1,0 +1,4 @@
+@NullMarked
+package io.quorate.app.command;
+
+import org.jspecify.annotations.NullMarked;

@@ -1,4 +1,0 @@
-@NullMarked
-package io.quorate.app.demo;
-
-import org.jspecify.annotations.NullMarked;

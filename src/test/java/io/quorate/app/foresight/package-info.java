@@ -1,4 +1,0 @@
-@NullMarked
-package io.quorate.app.foresight;
-
-import org.jspecify.annotations.NullMarked;

@@ -1,0 +1,4 @@
+@NullMarked
+package io.quorate.app.log;
+
+import org.jspecify.annotations.NullMarked;

@@ -1,0 +1,54 @@
+package io.quorate.app.node;
+
+import static io.quorate.readmodel.SampleServers.key;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.quorate.model.Secret;
+import io.quorate.mysql.Accounts.Account;
+import io.quorate.policy.ClusterPolicy;
+import io.quorate.policy.SetPolicies;
+import io.quorate.readmodel.FakeLog;
+import io.quorate.readmodel.LiveReadModel;
+import io.quorate.readmodel.SampleServers;
+import io.quorate.statemachine.ClusterChange;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import org.junit.jupiter.api.Test;
+
+class PolicyAccountsTest {
+
+    private static final Account COMMON = new Account("quorate", Secret.of("a"));
+    private static final Account BILLING = new Account("billing", Secret.of("b"));
+
+    private final FakeLog log = new FakeLog();
+    private final LiveReadModel readModel = SampleServers.readModel(log);
+    private final PolicyAccounts accounts = new PolicyAccounts(
+            () -> COMMON,
+            () -> Map.of("billing", BILLING),
+            new SetPolicies(() -> ClusterPolicy.DEFAULT, () -> log.state().clusters()),
+            readModel);
+
+    private void choose(String set) {
+        log.propose(new ClusterChange.SetPolicy("c-1", true, new TreeMap<>(Map.of("credentialSet", set))));
+    }
+
+    @Test
+    void aClustersOwnAccountComesFirstAndNobodyElseIsShownItsPassword() {
+        readModel.publish(SampleServers.topology(
+                "db1:3306", SampleServers.seen(SampleServers.primary("db1", "shop", "db2", "db3"))));
+        readModel.publish(SampleServers.payments());
+        log.propose(new ClusterChange.Identify("db1:3306", "c-1", "shop", new TreeSet<>(List.of(key("db1")))));
+        assertThat(accounts.of(key("db1"))).containsExactly(COMMON);
+
+        choose("billing");
+        assertThat(accounts.of(key("db1"))).containsExactly(BILLING, COMMON);
+        assertThat(accounts.of(key("db3"))).as("never read, a replica of db1").containsExactly(BILLING, COMMON);
+        assertThat(accounts.of(key("pay1"))).containsExactly(COMMON);
+        assertThat(accounts.of(key("stranger"))).containsExactly(COMMON);
+
+        choose("of another node");
+        assertThat(accounts.of(key("db1"))).containsExactly(COMMON);
+    }
+}

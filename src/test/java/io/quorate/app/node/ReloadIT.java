@@ -1,0 +1,86 @@
+package io.quorate.app.node;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import io.quorate.app.LocalNode;
+import io.quorate.model.Member;
+import io.quorate.sandbox.Sandbox;
+import io.quorate.sandbox.SandboxServer;
+import io.quorate.sandbox.ServerDistribution;
+import io.quorate.sandbox.ServerSpec;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import org.junit.jupiter.api.Assumptions;
+import org.junit.jupiter.api.Test;
+
+/** A running node reads its configuration file again. */
+class ReloadIT {
+
+    private static final ServerDistribution SERVER = ServerDistribution.MYSQL_8_0;
+
+    @Test
+    void aNewPasswordAndOtherFiltersHoldAtOnceAndABadFileChangesNothing() throws IOException {
+        try (Sandbox sandbox = Sandbox.open(message -> {})) {
+            sandbox.whyUnavailable(SERVER).ifPresent(Assumptions::abort);
+            SandboxServer server = sandbox.start(ServerSpec.of(SERVER));
+            try (LocalNode node = LocalNode.watching(List.of(server.key()))) {
+                awaitAnswers(node, server, true);
+                server.execute("ALTER USER quorate@'%' IDENTIFIED BY 'another'");
+                disconnectAll(server);
+                awaitAnswers(node, server, false);
+
+                node.edit(Map.of(
+                        "MySQLTopologyPassword",
+                        "another",
+                        "RecoverMasterClusterFilters",
+                        List.of("alias=nobody"),
+                        "InstancePollSeconds",
+                        7));
+                assertThat(node.operator()
+                                .command("reload-configuration")
+                                .path("Message")
+                                .asText())
+                        .isEqualTo("Configuration read again; in force now: MySQLTopologyPassword,"
+                                + " RecoverMasterClusterFilters; after a restart: InstancePollSeconds");
+                awaitAnswers(node, server, true);
+                assertThat(filters(node)).isEqualTo("alias=nobody");
+
+                node.edit(Map.of("RecoverMasterClusterFilters", 5));
+                node.reload();
+                await().atMost(Duration.ofSeconds(60))
+                        .untilAsserted(
+                                () -> assertThat(node.operator().read("audit").findValuesAsText("Message"))
+                                        .anyMatch(message -> message.startsWith("SIGHUP: Configuration not taken over")
+                                                && message.contains("RecoverMasterClusterFilters")));
+                assertThat(filters(node)).isEqualTo("alias=nobody");
+            }
+        }
+    }
+
+    private static String filters(LocalNode node) {
+        JsonNode details = node.operator().command("automated-recovery-filters").path("Details");
+        return details.path("RecoverMasterClusterFilters").path(0).asText();
+    }
+
+    /** Whoever is connected stays, whatever becomes of the password. */
+    private static void disconnectAll(SandboxServer server) {
+        String connections = server.queryOne("SELECT GROUP_CONCAT('KILL ', id SEPARATOR ';')"
+                        + " FROM information_schema.processlist WHERE user = 'quorate'")
+                .orElseThrow();
+        server.execute(connections.split(";"));
+    }
+
+    private static void awaitAnswers(LocalNode node, SandboxServer server, boolean isWanted) {
+        await().atMost(Duration.ofSeconds(60))
+                .until(() -> node.readModel()
+                                .view()
+                                .member(server.key())
+                                .filter(Member::isLastCheckValid)
+                                .isPresent()
+                        == isWanted);
+    }
+}

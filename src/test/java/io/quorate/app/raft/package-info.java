@@ -1,4 +1,0 @@
-@NullMarked
-package io.quorate.app.raft;
-
-import org.jspecify.annotations.NullMarked;

@@ -1,0 +1,27 @@
+package io.quorate.concurrent;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import akka.actor.testkit.typed.javadsl.ActorTestKit;
+import java.time.Duration;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.Test;
+
+class PeriodicTaskTest {
+
+    @Test
+    void aRoundThatFailsIsNotTheLastOne() throws InterruptedException {
+        ActorTestKit kit = ActorTestKit.create();
+        try {
+            CountDownLatch rounds = new CountDownLatch(3);
+            PeriodicTask.each(Duration.ofMillis(10), kit.system(), "told to fail", () -> {
+                rounds.countDown();
+                throw new IllegalStateException("told to fail");
+            });
+            assertThat(rounds.await(60, TimeUnit.SECONDS)).isTrue();
+        } finally {
+            kit.shutdownTestKit();
+        }
+    }
+}

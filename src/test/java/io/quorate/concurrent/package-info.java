@@ -1,0 +1,4 @@
+@NullMarked
+package io.quorate.concurrent;
+
+import org.jspecify.annotations.NullMarked;

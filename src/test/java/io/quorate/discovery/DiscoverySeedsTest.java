@@ -1,0 +1,25 @@
+package io.quorate.discovery;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.quorate.model.InstanceKey;
+import io.quorate.model.Topologies;
+import io.quorate.readmodel.FakeLog;
+import io.quorate.statemachine.FleetChange;
+import java.util.Set;
+import org.junit.jupiter.api.Test;
+
+class DiscoverySeedsTest {
+
+    @Test
+    void aFailedProposalIsRetried() {
+        InstanceKey seed = Topologies.key("db1");
+        FakeLog log = new FakeLog();
+        log.loseNext(FleetChange.Discover.class);
+
+        new DiscoverySeeds(Set.of(seed), log, Runnable::run)
+                .propose(log.leadership().epoch());
+
+        assertThat(log.state().fleet().known()).containsExactly(seed);
+    }
+}

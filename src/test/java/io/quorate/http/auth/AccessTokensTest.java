@@ -1,0 +1,159 @@
+package io.quorate.http.auth;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import akka.http.javadsl.model.HttpHeader;
+import akka.http.javadsl.model.HttpMethods;
+import akka.http.javadsl.model.HttpRequest;
+import akka.http.javadsl.model.HttpResponse;
+import akka.http.javadsl.model.headers.RawHeader;
+import io.quorate.http.Authentication;
+import io.quorate.http.Settings;
+import io.quorate.http.TestNode;
+import io.quorate.statemachine.RegistrationChange.GenerateAccessToken;
+import java.nio.charset.StandardCharsets;
+import java.time.Instant;
+import java.util.Base64;
+import java.util.List;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+class AccessTokensTest {
+
+    private static final String CHANGE = "/api/tag/db1/3306?tag=x";
+    private static final Authentication TOKEN =
+            new Authentication(Authentication.Method.of("Token"), false, "dba", "secret", "", List.of(), List.of());
+
+    @SuppressWarnings("NullAway.Init") // set before each test
+    private TestNode node;
+
+    @BeforeEach
+    void start() {
+        node = TestNode.audited(Settings.onLoopback(0).with(TOKEN));
+    }
+
+    @AfterEach
+    void stop() {
+        node.close();
+    }
+
+    private static final HttpHeader SAME = RawHeader.create("X-Request-Id", "k1");
+
+    private static HttpRequest asOperator(String path) {
+        String pair = Base64.getEncoder().encodeToString("dba:secret".getBytes(StandardCharsets.UTF_8));
+        return HttpRequest.GET(path).addHeader(RawHeader.create("Authorization", "Basic " + pair));
+    }
+
+    private String generated(String query) {
+        TestNode.Seen seen = node.send(asOperator("/api/generate-access-token/ann" + query));
+        assertThat(seen.status()).isEqualTo(200);
+        return seen.details().asText();
+    }
+
+    private HttpResponse open(String publicToken) {
+        return node.raw(HttpRequest.GET("/web/access-token?publicToken=" + publicToken));
+    }
+
+    private static String cookie(HttpResponse response) {
+        return response.getHeader("Set-Cookie").map(HttpHeader::value).orElse("");
+    }
+
+    private int change(String cookies) {
+        return node.send(HttpRequest.GET(CHANGE).addHeader(RawHeader.create("Cookie", cookies)))
+                .status();
+    }
+
+    @Test
+    void everybodyMayReadAndNobodyMayWriteWithoutACookie() {
+        assertThat(node.get("/api/clusters").status()).isEqualTo(200);
+        assertThat(node.get(CHANGE).json().get("Message").asText()).isEqualTo("Unauthorized");
+        assertThat(node.get("/api/generate-access-token/ann").status()).isEqualTo(500);
+    }
+
+    @Test
+    void aTokenIsExchangedOnceForACookieThatMayWrite() {
+        String token = generated("");
+        assertThat(token).matches("[0-9a-f]{64}");
+        HttpResponse opened = open(token);
+        assertThat(opened.status().intValue()).isEqualTo(302);
+        assertThat(opened.getHeader("Location").map(HttpHeader::value)).contains("/");
+        assertThat(cookie(opened))
+                .matches("access-token=" + token + ":[0-9a-f]{64}; Path=/; HttpOnly; SameSite=Strict");
+        String value = cookie(opened).substring(0, cookie(opened).indexOf(';'));
+        assertThat(change(value)).isEqualTo(200);
+        assertThat(change("theme=dark; " + value)).isEqualTo(200);
+        assertThat(node.send(asOperator("/api/audit"))
+                        .json()
+                        .get(0)
+                        .get("Message")
+                        .asText())
+                .endsWith("[by ann]");
+        HttpResponse again = open(token);
+        assertThat(again.status().intValue()).isEqualTo(200);
+        assertThat(cookie(again)).isEmpty();
+    }
+
+    /** What the lost answer said nobody knows: another token it must be, and one that works. */
+    @Test
+    void aRequestThatIsRepeatedIsAnsweredWithATokenThatWorks() {
+        for (int i = 0; i < 2; i++) {
+            HttpRequest old = asOperator("/api/generate-access-token/ann").addHeader(SAME);
+            assertThat(cookie(open(node.send(old).details().asText()))).isNotEmpty();
+            HttpRequest ours = asOperator("/api/v2/access-tokens")
+                    .withMethod(HttpMethods.POST)
+                    .withEntity("{\"owner\":\"ann\"}")
+                    .addHeader(SAME);
+            String token = node.send(ours).json().get("publicToken").asText();
+            assertThat(cookie(open(token))).isNotEmpty();
+        }
+    }
+
+    @Test
+    void aReentrantTokenGivesAnyNumberOfCookies() {
+        String token = generated("?reentrant=true");
+        assertThat(cookie(open(token))).isNotEmpty();
+        assertThat(cookie(open(token))).isNotEmpty();
+    }
+
+    @Test
+    void aTokenThatIsUnknownOrTooOldIsAnswedWithASentenceAndStatus200() {
+        Instant now = TestNode.NOW;
+        node.log.propose(new GenerateAccessToken("late", "me", now.minusSeconds(61), now, now.plusSeconds(9), false));
+        for (String token : List.of("late", "unknown", "")) {
+            TestNode.Seen seen = node.get("/web/access-token?publicToken=" + token);
+            assertThat(seen.status()).isEqualTo(200);
+            assertThat(seen.json().get("Code").asText()).isEqualTo("ERROR");
+        }
+    }
+
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "access-token=",
+                "access-token=nocolon",
+                "access-token=:",
+                "access-token=a:b:c",
+                "other=1",
+                "access-token",
+                "=;;=",
+                "access-token=\"x:y\""
+            })
+    void aBadCookieIsNoAccessAndNoError(String cookies) {
+        assertThat(node.send(HttpRequest.GET(CHANGE).addHeader(RawHeader.create("Cookie", cookies)))
+                        .body())
+                .isEqualTo("{\"Code\":\"ERROR\",\"Message\":\"Unauthorized\",\"Details\":null}");
+    }
+
+    @Test
+    void withOAuthNobodyMayWrite() {
+        Authentication oauth =
+                new Authentication(Authentication.Method.of("oauth"), false, "dba", "secret", "", List.of(), List.of());
+        try (TestNode other = new TestNode(Settings.onLoopback(0).with(oauth))) {
+            assertThat(other.send(asOperator(CHANGE)).status()).isEqualTo(500);
+            assertThat(other.get("/api/clusters").status()).isEqualTo(200);
+        }
+    }
+}

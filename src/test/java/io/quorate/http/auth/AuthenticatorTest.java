@@ -1,0 +1,212 @@
+package io.quorate.http.auth;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import akka.http.javadsl.model.HttpHeader;
+import akka.http.javadsl.model.HttpRequest;
+import akka.http.javadsl.model.HttpResponse;
+import akka.http.javadsl.model.headers.RawHeader;
+import io.quorate.audit.Audit;
+import io.quorate.http.Authentication;
+import io.quorate.http.Caller;
+import io.quorate.http.Settings;
+import io.quorate.http.TestNode;
+import io.quorate.readmodel.FakeLog;
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.InstantSource;
+import java.util.Base64;
+import java.util.List;
+import java.util.Optional;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+public class AuthenticatorTest {
+
+    private static final HttpRequest PLAIN = HttpRequest.GET("/api/clusters");
+
+    @TempDir
+    Path etc;
+
+    @BeforeEach
+    void writeGroups() throws IOException {
+        Files.writeString(etc.resolve("passwd"), "root:x:0:0::/:\nann:x:1000:50::/:\nbob:x:1001:60::/:\n");
+        Files.writeString(etc.resolve("group"), "dba:x:50:\nops:x:70:carl,bob\n");
+    }
+
+    private Authenticator gate(
+            Authentication.Method method, boolean readOnly, List<String> users, List<String> groups) {
+        Authentication authentication =
+                new Authentication(method, readOnly, "dba", "se:cret", "x-forwarded-user", users, groups);
+        return new Authenticator(
+                authentication,
+                new UnixGroups(etc),
+                new AccessTokens(
+                        new FakeLog(),
+                        InstantSource.fixed(TestNode.NOW),
+                        Audit.NONE,
+                        Optional.empty(),
+                        Settings.onLoopback(0)));
+    }
+
+    private Authenticator gate(Authentication.Method method) {
+        return gate(method, false, List.of(), List.of());
+    }
+
+    private static HttpRequest as(String user, String password) {
+        String pair = Base64.getEncoder().encodeToString((user + ":" + password).getBytes(StandardCharsets.UTF_8));
+        return PLAIN.addHeader(RawHeader.create("Authorization", "Basic " + pair));
+    }
+
+    private static HttpRequest forwarded(String user) {
+        return PLAIN.addHeader(RawHeader.create("X-Forwarded-User", user));
+    }
+
+    @Test
+    void letsEverybodyWriteWithoutAuthentication() {
+        assertThat(gate(Authentication.Method.NONE).caller(PLAIN)).contains(new Caller("", true));
+    }
+
+    @Test
+    void asksForThePasswordEvenToReadWithBasic() {
+        Authenticator gate = gate(Authentication.Method.BASIC);
+        assertThat(gate.caller(PLAIN)).isEmpty();
+        assertThat(gate.caller(as("dba", "wrong"))).isEmpty();
+        assertThat(gate.caller(as("readonly", "x"))).isEmpty();
+        assertThat(gate.caller(PLAIN.addHeader(RawHeader.create("Authorization", "Basic ???"))))
+                .isEmpty();
+        assertThat(gate.caller(as("dba", "se:cret"))).contains(new Caller("dba", true));
+    }
+
+    @Test
+    void knowsAReaderWithAnyPasswordWithMulti() {
+        Authenticator gate = gate(Authentication.Method.MULTI);
+        assertThat(gate.caller(as("readonly", "anything"))).contains(new Caller("readonly", false));
+        assertThat(gate.caller(as("dba", "se:cret"))).contains(new Caller("dba", true));
+        assertThat(gate.caller(as("dba", "anything"))).isEmpty();
+    }
+
+    @Test
+    void believesTheProxyAboutTheUserWhateverTheHeadersSpelling() {
+        Authenticator gate = gate(Authentication.Method.PROXY, false, List.of("ann"), List.of("ops", "dba"));
+        assertThat(gate.caller(forwarded("ann"))).contains(new Caller("ann", true));
+        assertThat(gate.caller(forwarded("bob"))).contains(new Caller("bob", true));
+        assertThat(gate.caller(forwarded("dora"))).contains(new Caller("dora", false));
+        assertThat(gate.caller(PLAIN)).contains(new Caller("", false));
+    }
+
+    @Test
+    void knowsAUsersOwnGroup() {
+        Authenticator gate = gate(Authentication.Method.PROXY, false, List.of(), List.of("dba"));
+        assertThat(gate.caller(forwarded("ann"))).contains(new Caller("ann", true));
+        assertThat(gate.caller(forwarded("bob"))).contains(new Caller("bob", false));
+    }
+
+    @Test
+    void letsEverybodyWriteBehindAProxyWithAStar() {
+        Authenticator gate = gate(Authentication.Method.PROXY, false, List.of("*"), List.of());
+        assertThat(gate.caller(PLAIN)).contains(new Caller("", true));
+    }
+
+    @Test
+    void letsNobodyWriteWhenReadOnly() {
+        for (Authentication.Method method : List.of(Authentication.Method.NONE, Authentication.Method.BASIC)) {
+            Optional<Caller> caller = gate(method, true, List.of(), List.of()).caller(as("dba", "se:cret"));
+            assertThat(caller).contains(new Caller("", false));
+        }
+    }
+
+    @Test
+    void everythingAsksForThePasswordWithBasicAndMulti() {
+        for (Authentication.Method method : List.of(Authentication.Method.BASIC, Authentication.Method.MULTI)) {
+            Authentication both = new Authentication(method, false, "dba", "secret", "", List.of(), List.of());
+            try (TestNode node = new TestNode(Settings.onLoopback(0).with(both))) {
+                for (String path : List.of(
+                        "/", "/web/css/base.css", "/debug/vars", "/hraftd/key/x", "/api/lb-check", "/nothing")) {
+                    HttpResponse response = node.raw(HttpRequest.GET(path));
+                    assertThat(response.status().intValue())
+                            .as("%s %s", method, path)
+                            .isEqualTo(401);
+                    assertThat(response.getHeader("WWW-Authenticate").map(HttpHeader::value))
+                            .contains("Basic realm=\"Authorization Required\"");
+                }
+                assertThat(node.send(as("dba", "secret").withUri("/debug/vars")).status())
+                        .isEqualTo(200);
+            }
+        }
+    }
+
+    @Test
+    void aReaderOfMultiIsToldThatHeMayNotWrite() {
+        Authentication multi =
+                new Authentication(Authentication.Method.MULTI, false, "dba", "secret", "", List.of(), List.of());
+        try (TestNode node = new TestNode(Settings.onLoopback(0).with(multi))) {
+            HttpRequest reader = as("readonly", "anything");
+            assertThat(node.send(reader).status()).isEqualTo(200);
+            assertThat(node.send(reader.withUri("/api/tag/db1/3306?tag=x")).body())
+                    .isEqualTo("{\"Code\":\"ERROR\",\"Message\":\"Unauthorized\",\"Details\":null}");
+            assertThat(node.send(as("dba", "secret").withUri("/api/tag/db1/3306?tag=x"))
+                            .status())
+                    .isEqualTo(200);
+        }
+    }
+
+    /** Transactions and events tell rows of the databases. */
+    @Test
+    void aReaderIsNotShownWhatTheDatabasesHold() {
+        Authentication multi =
+                new Authentication(Authentication.Method.MULTI, false, "dba", "secret", "", List.of(), List.of());
+        try (TestNode node = new TestNode(Settings.onLoopback(0).with(multi))) {
+            for (String noun : List.of("own-transactions", "last-executed-event", "log-event?text=x")) {
+                HttpRequest reader = as("readonly", "anything").withUri("/api/v2/instances/db1:3306/" + noun);
+                assertThat(node.send(reader).status()).as(noun).isEqualTo(403);
+            }
+            HttpRequest writer = as("dba", "secret").withUri("/api/v2/instances/db1:3306/own-transactions");
+            assertThat(node.send(writer).status()).isEqualTo(200);
+        }
+    }
+
+    @Test
+    void readOnlyHoldsForEveryMethod() {
+        assertThat(gate(Authentication.Method.PROXY, true, List.of("*"), List.of())
+                        .caller(forwarded("ann")))
+                .contains(new Caller("", false));
+        assertThat(gate(Authentication.Method.TOKEN, true, List.of(), List.of()).caller(as("dba", "se:cret")))
+                .contains(new Caller("", false));
+        assertThat(gate(Authentication.Method.MULTI, true, List.of(), List.of()).caller(as("dba", "se:cret")))
+                .contains(new Caller("", false));
+    }
+
+    @Test
+    void anUnknownMethodIsNone() {
+        assertThat(Authentication.Method.of("kerberos")).isEqualTo(Authentication.Method.NONE);
+        assertThat(Authentication.Method.of("")).isEqualTo(Authentication.Method.NONE);
+        assertThat(Authentication.Method.of("MULTI")).isEqualTo(Authentication.Method.MULTI);
+    }
+
+    public static Settings readOnly() {
+        return Settings.onLoopback(0)
+                .with(new Authentication(Authentication.Method.NONE, true, "", "", "", List.of(), List.of()));
+    }
+
+    @Test
+    void answersUnauthorizedInTheTwoOldWays() {
+        Authentication basic =
+                new Authentication(Authentication.Method.BASIC, true, "dba", "secret", "", List.of(), List.of());
+        Settings settings = Settings.onLoopback(0).with(basic).under("/orc");
+        try (TestNode node = new TestNode(settings)) {
+            TestNode.Seen stranger = node.get("/orc/api/clusters");
+            assertThat(stranger.status()).isEqualTo(401);
+            assertThat(stranger.contentType()).isEqualTo("text/plain; charset=UTF-8");
+            HttpRequest request = as("dba", "secret");
+            assertThat(node.send(request.withUri("/orc/api/clusters")).status()).isEqualTo(200);
+            assertThat(node.send(request.withUri("/api/clusters")).status()).isEqualTo(404);
+            TestNode.Seen refused = node.send(request.withUri("/orc/api/disable-global-recoveries"));
+            assertThat(refused.status()).isEqualTo(500);
+            assertThat(refused.body()).isEqualTo("{\"Code\":\"ERROR\",\"Message\":\"Unauthorized\",\"Details\":null}");
+        }
+    }
+}

@@ -1,0 +1,4 @@
+@NullMarked
+package io.quorate.http.auth;
+
+import org.jspecify.annotations.NullMarked;

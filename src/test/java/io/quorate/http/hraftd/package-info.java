@@ -1,0 +1,4 @@
+@NullMarked
+package io.quorate.http.hraftd;
+
+import org.jspecify.annotations.NullMarked;

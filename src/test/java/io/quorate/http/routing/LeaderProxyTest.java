@@ -1,0 +1,292 @@
+package io.quorate.http.routing;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import akka.http.javadsl.model.HttpRequest;
+import akka.http.javadsl.model.HttpResponse;
+import akka.http.javadsl.model.headers.RawHeader;
+import io.quorate.http.RawClient;
+import io.quorate.http.Settings;
+import io.quorate.http.TestNode;
+import io.quorate.http.server.HttpServer;
+import io.quorate.log.FakeGroup;
+import io.quorate.log.Leadership;
+import io.quorate.model.InstanceKey;
+import io.quorate.readmodel.SampleServers;
+import io.quorate.sandbox.FreePort;
+import io.quorate.statemachine.FleetChange;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.net.ServerSocket;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.TreeSet;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+
+/** A follower and its leader, over sockets. */
+class LeaderProxyTest {
+
+    private static final FakeGroup LEADERS_GROUP = FakeGroup.ofThree();
+    private static final FakeGroup FOLLOWERS_GROUP = FakeGroup.ofThree();
+    private static TestNode leader;
+    private static TestNode follower;
+    private static HttpServer leaderServer;
+    private static HttpServer followerServer;
+
+    @BeforeAll
+    static void start() {
+        leader = new TestNode(LEADERS_GROUP);
+        follower = new TestNode(FOLLOWERS_GROUP);
+        leaderServer = TestNode.await(HttpServer.start(leader.system, Settings.onLoopback(0), leader.ports));
+        followerServer = TestNode.await(HttpServer.start(follower.system, Settings.onLoopback(0), follower.ports));
+    }
+
+    @AfterAll
+    static void stop() {
+        TestNode.await(followerServer.stop(Duration.ofMillis(100)));
+        TestNode.await(leaderServer.stop(Duration.ofMillis(100)));
+        follower.close();
+        leader.close();
+    }
+
+    @BeforeEach
+    void n2Leads() {
+        LEADERS_GROUP.ledBy("n1");
+        leader.log.lead(new Leadership(true, 7, Optional.of("n2")));
+        leaderIsAt(leaderServer.address().getPort());
+        follower.log.lead(new Leadership(false, 7, Optional.of("n2")));
+        FOLLOWERS_GROUP.remove(Optional.empty());
+        FOLLOWERS_GROUP.asked.clear();
+    }
+
+    private static void leaderIsAt(int port) {
+        FOLLOWERS_GROUP.put("n2", "10.0.0.2:10008", "http://127.0.0.1:" + port, true);
+        FOLLOWERS_GROUP.ledBy("n2");
+    }
+
+    private static String ask(String request) {
+        try (RawClient client = new RawClient(followerServer.address())) {
+            return client.send(request).readAll();
+        }
+    }
+
+    private static String get(String target) {
+        return ask(lines("GET " + target + " HTTP/1.1", "Host: follower.example", "Connection: close", "", ""));
+    }
+
+    private static String lines(String... lines) {
+        return String.join("\r\n", lines);
+    }
+
+    @Test
+    void aChangeIsCarriedOutByTheLeader() {
+        assertThat(get("/api/tag/db1/3306?tag=a%3D1%26b"))
+                .startsWith("HTTP/1.1 200")
+                .contains("\"Code\":\"OK\"");
+        assertThat(leader.get("/api/tags/db1/3306").body()).isEqualTo("[\"a=1\\u0026b\"]");
+        assertThat(follower.get("/api/tags/db1/3306").body()).isEqualTo("[]");
+        assertThat(FOLLOWERS_GROUP.asked)
+                .as("the follower catches up before it answers")
+                .containsExactly("barrier");
+    }
+
+    @Test
+    void aReadIsAnsweredFromTheFollowersOwnView() {
+        follower.readModel.publish(io.quorate.readmodel.SampleServers.payments());
+        assertThat(get("/api/clusters")).startsWith("HTTP/1.1 200");
+        assertThat(get("/api/leader-check")).startsWith("HTTP/1.1 404");
+        assertThat(get("/api/routed-leader-check")).startsWith("HTTP/1.1 200").endsWith("\"OK\"");
+        assertThat(FOLLOWERS_GROUP.asked).isEmpty();
+    }
+
+    @Test
+    void aNodeThatHasNotSeenAllServersYetHasTheLeaderAnswerIfThereIsOne() {
+        leader.get("/api/tag/pay1/3306?tag=only=there");
+        try (TestNode fresh = TestNode.justStarted(FOLLOWERS_GROUP)) {
+            InstanceKey unseen = SampleServers.key("db9");
+            fresh.log.propose(new FleetChange.Discover(new TreeSet<>(List.of(SampleServers.key("pay1"), unseen))));
+            fresh.log.lead(new Leadership(false, 7, Optional.of("n2")));
+            assertThat(fresh.get("/api/tags/pay1/3306").body()).isEqualTo("[\"only=there\"]");
+            assertThat(fresh.get("/api/v2/instances/pay1:3306/tags").body()).contains("there");
+            assertThat(fresh.get("/api/leader-check").status()).isEqualTo(404);
+
+            leaderIsAt(deadPort());
+            assertThat(fresh.get("/api/tags/pay1/3306").body()).isEqualTo("[]");
+
+            leaderIsAt(leaderServer.address().getPort());
+            fresh.log.propose(new FleetChange.Forget(List.of(unseen), TestNode.NOW));
+            assertThat(fresh.get("/api/tags/pay1/3306").body()).isEqualTo("[]");
+        }
+    }
+
+    /** Each node may have its own way to ask who somebody is. */
+    @Test
+    void suchANodeAnswersItselfWhoeverTheLeaderDoesNotLetIn() throws IOException {
+        var strict =
+                com.sun.net.httpserver.HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
+        strict.createContext("/", exchange -> {
+            exchange.sendResponseHeaders(401, -1);
+            exchange.close();
+        });
+        strict.start();
+        try (TestNode fresh = TestNode.justStarted(FOLLOWERS_GROUP)) {
+            fresh.log.lead(new Leadership(false, 7, Optional.of("n2")));
+            leaderIsAt(strict.getAddress().getPort());
+            assertThat(fresh.get("/api/tags/pay1/3306").body()).isEqualTo("[]");
+        } finally {
+            strict.stop(0);
+        }
+    }
+
+    @Test
+    void theRequestArrivesAsItWasSentWithTheClientsAddress() {
+        String answer = ask(lines(
+                "GET /api/headers?consistency=leader HTTP/1.1",
+                "Host: follower.example",
+                "Accept-Encoding: gzip",
+                "Authorization: Basic dTpw",
+                "Cookie: a=b",
+                "X-Forwarded-For: 192.0.2.7",
+                "Connection: close",
+                "",
+                ""));
+        assertThat(answer)
+                .contains("\"X-Forwarded-For\":[\"192.0.2.7, 127.0.0.1\"]")
+                .contains("\"X-Quorate-Forwarded\":[\"n1\"]")
+                .contains("\"Cookie\":[\"***\"]")
+                .contains("\"Authorization\":[\"***\"]")
+                .contains("\"Host\":[\"follower.example\"]")
+                .doesNotContain("Accept-Encoding");
+    }
+
+    @Test
+    void aBodyThatComesInPiecesIsPassedOn() {
+        String chunked = lines(
+                "POST /hraftd/key?consistency=leader HTTP/1.1",
+                "Host: x",
+                "Connection: close",
+                "Transfer-Encoding: chunked",
+                "",
+                "5",
+                "{\"k\":",
+                "6",
+                "\"val\"}",
+                "0",
+                "",
+                "");
+        assertThat(ask(chunked)).startsWith("HTTP/1.1 200");
+        assertThat(ask(chunked.replace("/hraftd/key?consistency=leader", "/api/tag/db2/3306?tag=b=2")))
+                .startsWith("HTTP/1.1 200");
+        assertThat(leader.get("/api/tags/db2/3306").body()).isEqualTo("[\"b=2\"]");
+    }
+
+    @Test
+    void aKeyIsReadFromTheLeaderWhenAskedFor() {
+        leader.send(HttpRequest.POST("/hraftd/key").withEntity("{\"only\":\"there\"}"));
+        assertThat(get("/hraftd/key/only")).startsWith("HTTP/1.1 404");
+        assertThat(get("/hraftd/key/only?consistency=leader"))
+                .startsWith("HTTP/1.1 200")
+                .endsWith("{\"only\":\"there\"}");
+    }
+
+    @Test
+    void aRequestIsPassedOnOnceOnly() {
+        HttpResponse response = follower.raw(HttpRequest.GET("/api/tag/db1/3306?tag=loop=1")
+                .addHeader(RawHeader.create("X-Quorate-Forwarded", "n3")));
+        assertThat(response.status().intValue()).isEqualTo(503);
+        assertThat(response.getHeader("Retry-After")).isPresent();
+    }
+
+    @Test
+    void aLeaderOnPaperPassesNothingOnToItself() {
+        LEADERS_GROUP.ledByNobody();
+        leader.log.lead(Leadership.NONE);
+        String answer = get("/api/tag/db1/3306?tag=x=1");
+        assertThat(answer).startsWith("HTTP/1.1 503").contains("does not lead");
+    }
+
+    @Test
+    void withoutALeaderNothingIsChangedAndTheReasonIsGiven() {
+        FOLLOWERS_GROUP.ledByNobody();
+        follower.log.lead(Leadership.NONE);
+        String answer = get("/api/begin-downtime/db1/3306/me/why");
+        assertThat(answer)
+                .startsWith("HTTP/1.1 503")
+                .contains("Retry-After: 1")
+                .contains("Nothing was changed: no leader is known; this node is a candidate in term 7");
+        assertThat(get("/api/clusters")).startsWith("HTTP/1.1 200");
+    }
+
+    @Test
+    void withoutALeaderLoadBalancersHearThatThisNodeDoesNotLead() {
+        FOLLOWERS_GROUP.ledByNobody();
+        follower.log.lead(Leadership.NONE);
+        assertThat(get("/api/routed-leader-check")).startsWith("HTTP/1.1 404").endsWith("\"Not leader\"");
+        assertThat(get("/api/routed-leader-check/500"))
+                .startsWith("HTTP/1.1 500")
+                .endsWith("\"Not leader\"");
+    }
+
+    @Test
+    void whoIsTakenForTheLeaderAndIsNotSaysSoToLoadBalancers() {
+        LEADERS_GROUP.ledByNobody();
+        leader.log.lead(Leadership.NONE);
+        assertThat(get("/api/routed-leader-check")).startsWith("HTTP/1.1 404").endsWith("\"Not leader\"");
+    }
+
+    @Test
+    void aReadThatNeedsTheLeaderSpeaksOfNoChange() {
+        FOLLOWERS_GROUP.ledByNobody();
+        follower.log.lead(Leadership.NONE);
+        for (String path : List.of("/api/clusters", "/hraftd/key/k")) {
+            assertThat(get(path + "?consistency=leader"))
+                    .startsWith("HTTP/1.1 503")
+                    .contains("no leader is known")
+                    .doesNotContainIgnoringCase("nothing was changed");
+        }
+    }
+
+    @Test
+    void aRemovedNodeSaysThatItWasRemoved() {
+        FOLLOWERS_GROUP.ledByNobody();
+        FOLLOWERS_GROUP.remove(Optional.of("This node, n1, was removed"));
+        follower.log.lead(Leadership.NONE);
+        assertThat(get("/api/tag/db1/3306?tag=x=1"))
+                .startsWith("HTTP/1.1 503")
+                .contains("Nothing was changed: This node, n1, was removed");
+    }
+
+    @Test
+    void aLeaderThatCannotBeReachedMeansNothingWasChanged() {
+        leaderIsAt(deadPort());
+        assertThat(get("/api/tag/db1/3306?tag=x=1")).startsWith("HTTP/1.1 503").contains("cannot be reached");
+    }
+
+    @Test
+    void aConnectionThatBreaksMeansThatTheOutcomeIsUnknown() throws IOException {
+        try (ServerSocket mute = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
+            leaderIsAt(mute.getLocalPort());
+            Thread closer = new Thread(() -> {
+                try (var accepted = mute.accept()) {
+                    accepted.getInputStream().read();
+                } catch (IOException e) {
+                    throw new UncheckedIOException(e);
+                }
+            });
+            closer.start();
+            assertThat(get("/api/tag/db1/3306?tag=x=1"))
+                    .startsWith("HTTP/1.1 500")
+                    .contains("It is not known whether this took effect", "X-Request-Id: ");
+        }
+    }
+
+    private static int deadPort() {
+        return FreePort.take();
+    }
+}

@@ -1,0 +1,4 @@
+@NullMarked
+package io.quorate.http.routing;
+
+import org.jspecify.annotations.NullMarked;

@@ -1,0 +1,210 @@
+package io.quorate.http.server;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.quorate.client.Call;
+import io.quorate.client.ClientSettings;
+import io.quorate.client.QuorateClient;
+import io.quorate.client.QuorateException;
+import io.quorate.client.ServerKey;
+import io.quorate.http.Settings;
+import io.quorate.http.TestNode;
+import java.io.ByteArrayOutputStream;
+import java.io.IOException;
+import java.net.StandardProtocolFamily;
+import java.net.UnixDomainSocketAddress;
+import java.nio.ByteBuffer;
+import java.nio.channels.ServerSocketChannel;
+import java.nio.channels.SocketChannel;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+
+@Timeout(120)
+class UnixSocketTest {
+
+    private static final String ASK = "GET /api/lb-check HTTP/1.1\r\nHost: x\r\n\r\n";
+    private static final String ASK_AND_CLOSE = "GET /api/lb-check HTTP/1.1\r\nHost: x\r\nConnection: close\r\n\r\n";
+
+    @TempDir
+    @SuppressWarnings("NullAway.Init") // set by JUnit
+    Path folder;
+
+    private final TestNode node = new TestNode();
+    private Optional<HttpServer> server = Optional.empty();
+
+    @AfterEach
+    void stop() {
+        server.ifPresent(s -> TestNode.await(s.stop(Duration.ofMillis(100))));
+        node.close();
+    }
+
+    private Path socket() {
+        return folder.resolve("s");
+    }
+
+    private void listen() {
+        Settings settings =
+                Settings.onLoopback(0).with(new Settings.Transport(Optional.of(socket()), Optional.empty(), true));
+        server = Optional.of(TestNode.await(HttpServer.start(node.system, settings, node.ports)));
+    }
+
+    @Test
+    void theClientReachesIt() {
+        listen();
+        QuorateClient client = QuorateClient.of(ClientSettings.of("unix:" + socket()));
+        assertThat(QuorateClient.await(client.call(Call.read("lb-check")))
+                        .value()
+                        .asText())
+                .isEqualTo("OK");
+        assertThat(QuorateClient.await(
+                        client.notes().beginDowntime(ServerKey.parse("db2"), "me", "new disk", Duration.ofMinutes(1))))
+                .isNotNull();
+        assertThat(node.log.state().notes().downtimes()).hasSize(1);
+    }
+
+    @Test
+    void theClientSaysWhichSocketNobodyListensAt() {
+        ClientSettings settings = ClientSettings.of("unix:" + socket()).withPatience(Duration.ZERO);
+        assertThatThrownBy(() -> QuorateClient.await(QuorateClient.of(settings).call(Call.read("lb-check"))))
+                .hasMessageContaining("nobody listens at the socket " + socket());
+    }
+
+    @Test
+    void theClientWaitsForAnAnswerNoLongerThanItWasTold() throws IOException {
+        try (ServerSocketChannel silent = ServerSocketChannel.open(StandardProtocolFamily.UNIX)) {
+            silent.bind(UnixDomainSocketAddress.of(socket()));
+            ClientSettings settings = ClientSettings.of("unix:" + socket())
+                    .withPatience(Duration.ZERO)
+                    .withReadTimeout(Duration.ofMillis(50));
+            assertThatThrownBy(
+                            () -> QuorateClient.await(QuorateClient.of(settings).call(Call.read("lb-check"))))
+                    .isInstanceOf(QuorateException.TimedOut.class);
+        }
+    }
+
+    private SocketChannel connect() throws IOException {
+        return SocketChannel.open(UnixDomainSocketAddress.of(socket()));
+    }
+
+    private static void send(SocketChannel channel, String text) throws IOException {
+        ByteBuffer bytes = ByteBuffer.wrap(text.getBytes(StandardCharsets.UTF_8));
+        while (bytes.hasRemaining()) {
+            channel.write(bytes);
+        }
+    }
+
+    private static String readUntil(SocketChannel channel, String end) throws IOException {
+        ByteArrayOutputStream got = new ByteArrayOutputStream();
+        ByteBuffer buffer = ByteBuffer.allocate(8192);
+        while (!got.toString(StandardCharsets.UTF_8).endsWith(end) && channel.read(buffer) >= 0) {
+            got.write(buffer.array(), 0, buffer.position());
+            buffer.clear();
+        }
+        return got.toString(StandardCharsets.UTF_8);
+    }
+
+    @Test
+    void answersRequestAfterRequestOnOneConnection() throws IOException {
+        listen();
+        try (SocketChannel channel = connect()) {
+            for (int i = 0; i < 20; i++) {
+                send(channel, ASK);
+                assertThat(readUntil(channel, "\"OK\""))
+                        .startsWith("HTTP/1.1 200 OK")
+                        .endsWith("\"OK\"");
+            }
+        }
+    }
+
+    @Test
+    void closesWhenAskedTo() throws IOException {
+        listen();
+        try (SocketChannel channel = connect()) {
+            send(channel, ASK_AND_CLOSE);
+            assertThat(readUntil(channel, "never"))
+                    .startsWith("HTTP/1.1 200 OK")
+                    .endsWith("\"OK\"");
+        }
+    }
+
+    @Test
+    void answersMoreConnectionsThanAreTakenAtATime() throws IOException {
+        listen();
+        for (int i = 0; i < 2 * UnixSocket.MOST_CONNECTIONS; i++) {
+            try (SocketChannel channel = connect()) {
+                if (i % 3 > 0) {
+                    send(channel, i % 3 == 1 ? ASK : "no HTTP at all\r\n\r\n");
+                    assertThat(readUntil(channel, "\"OK\"")).startsWith("HTTP/1.1 ");
+                }
+            }
+        }
+    }
+
+    @Test
+    void answersManyAtOnce() throws IOException {
+        listen();
+        List<SocketChannel> channels = new ArrayList<>();
+        try {
+            for (int i = 0; i < 60; i++) {
+                channels.add(connect());
+            }
+            for (SocketChannel channel : channels) {
+                send(channel, ASK);
+            }
+            for (SocketChannel channel : channels) {
+                assertThat(readUntil(channel, "\"OK\"")).startsWith("HTTP/1.1 200 OK");
+            }
+        } finally {
+            for (SocketChannel channel : channels) {
+                channel.close();
+            }
+        }
+    }
+
+    @Test
+    void replacesASocketThatAKilledNodeLeft() throws IOException {
+        try (ServerSocketChannel left = ServerSocketChannel.open(StandardProtocolFamily.UNIX)) {
+            left.bind(UnixDomainSocketAddress.of(socket()));
+        }
+        assertThat(socket()).exists();
+        listen();
+        try (SocketChannel channel = connect()) {
+            send(channel, ASK);
+            assertThat(readUntil(channel, "\"OK\"")).startsWith("HTTP/1.1 200 OK");
+        }
+    }
+
+    @Test
+    void leavesASocketAloneAtWhichSomebodyListens() throws IOException {
+        try (ServerSocketChannel other = ServerSocketChannel.open(StandardProtocolFamily.UNIX)) {
+            other.bind(UnixDomainSocketAddress.of(socket()));
+            assertThatThrownBy(this::listen).hasStackTraceContaining("somebody listens at the socket");
+        }
+    }
+
+    @Test
+    void leavesAFileAloneThatIsNoSocket() throws IOException {
+        Files.writeString(socket(), "notes");
+        assertThatThrownBy(this::listen).hasStackTraceContaining("exists and is no socket");
+        assertThat(socket()).hasContent("notes");
+    }
+
+    @Test
+    void removesItsSocketAtTheEnd() {
+        listen();
+        HttpServer running = server.orElseThrow();
+        assertThat(running.listensAt()).isEqualTo(UnixDomainSocketAddress.of(socket()));
+        TestNode.await(running.stop(Duration.ofMillis(100)));
+        assertThat(socket()).doesNotExist();
+    }
+}

@@ -1,0 +1,4 @@
+@NullMarked
+package io.quorate.http.server;
+
+import org.jspecify.annotations.NullMarked;

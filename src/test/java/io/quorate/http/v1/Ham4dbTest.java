@@ -1,0 +1,56 @@
+package io.quorate.http.v1;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import io.quorate.http.TestNode;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Test;
+
+/** What ham4db's script reads. */
+class Ham4dbTest {
+
+    private static TestNode node;
+
+    @BeforeAll
+    static void start() {
+        node = new TestNode();
+    }
+
+    @AfterAll
+    static void stop() {
+        node.close();
+    }
+
+    @Test
+    void theEnvelopeHasADetail() {
+        JsonNode done = node.get("/ham4db/api/begin-downtime/db2/3306/me/%22,%22Details%22:/5m")
+                .json();
+        assertThat(done.path("Code").asText()).isEqualTo("OK");
+        assertThat(done.path("HttpStatus").asInt()).isEqualTo(200);
+        assertThat(done.path("Detail").path("Hostname").asText()).isEqualTo("db2");
+        assertThat(done.has("Details")).isFalse();
+        TestNode.Seen refused = node.get("/ham4db/api/relocate/db2/x/db3/3306");
+        assertThat(refused.status()).isEqualTo(500);
+        assertThat(refused.json().path("Detail").isNull()).isTrue();
+    }
+
+    @Test
+    void bareDocumentsAreTheSame() {
+        assertThat(node.get("/ham4db/api/tags/db1/3306").body())
+                .isEqualTo(node.get("/api/tags/db1/3306").body());
+        assertThat(node.get("/ham4db/api/leader-check").body()).isEqualTo("\"OK\"");
+    }
+
+    @Test
+    void theKindOfDatabaseMayStandBeforeThePath() {
+        assertThat(node.get("/ham4db/api/mysql/cluster-info/shop")
+                        .json()
+                        .path("ClusterName")
+                        .asText())
+                .isEqualTo("db1:3306");
+        assertThat(node.get("/ham4db/api/mysql").status()).isEqualTo(404);
+        assertThat(node.get("/ham4db/web").status()).isEqualTo(404);
+    }
+}

@@ -1,0 +1,4 @@
+@NullMarked
+package io.quorate.http.v1.admin;
+
+import org.jspecify.annotations.NullMarked;

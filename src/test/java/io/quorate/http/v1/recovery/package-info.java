@@ -1,0 +1,4 @@
+@NullMarked
+package io.quorate.http.v1.recovery;
+
+import org.jspecify.annotations.NullMarked;

@@ -1,0 +1,30 @@
+package io.quorate.journal.mysql;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.catchThrowable;
+
+import com.typesafe.config.Config;
+import com.typesafe.config.ConfigFactory;
+import io.quorate.journal.store.JournalException;
+import io.quorate.journal.store.StoreSettings;
+import io.quorate.sandbox.FreePort;
+import java.util.Map;
+import org.junit.jupiter.api.Test;
+
+/** What needs no server; the rest is in {@link io.quorate.journal.MysqlJournalIT}. */
+class MysqlStoreTest {
+
+    @Test
+    void aServerThatIsDownIsToldOnOneLineWithWhereItIsAndWhatToDo() {
+        String server = "127.0.0.1:" + FreePort.take();
+        Config config = ConfigFactory.parseMap(Map.of(
+                        "kind", "mysql", "mysql.url", "jdbc:mysql://" + server + "/quorate", "mysql.user", "quorate"))
+                .withFallback(ConfigFactory.defaultReference().getConfig("quorate.journal.store"));
+        Throwable failure = catchThrowable(new MysqlStore(StoreSettings.from(config))::open);
+        assertThat(failure)
+                .isInstanceOf(JournalException.class)
+                .hasMessageStartingWith("The journal in MySQL schema quorate at " + server + " failed at opening it")
+                .hasMessageEndingWith("Check that the server runs, and the account's rights.");
+        assertThat(failure.getMessage()).hasLineCount(1);
+    }
+}

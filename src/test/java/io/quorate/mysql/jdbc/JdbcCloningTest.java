@@ -1,0 +1,86 @@
+package io.quorate.mysql.jdbc;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.quorate.model.InstanceKey;
+import io.quorate.model.Secret;
+import io.quorate.mysql.Accounts;
+import io.quorate.mysql.Cloning;
+import io.quorate.mysql.Cloning.Copy.State;
+import io.quorate.mysql.FakeSession;
+import io.quorate.mysql.sql.Calls;
+import io.quorate.mysql.sql.Failures;
+import io.quorate.mysql.sql.Row;
+import io.quorate.mysql.sql.ServerException;
+import java.sql.SQLException;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+
+/** Which statements are sent; what they do to a server is {@code RejoinIT}'s business. */
+class JdbcCloningTest {
+
+    private static final InstanceKey DONOR = new InstanceKey("db3", 3306);
+
+    private final FakeSession session = FakeSession.of("8.0.31");
+    private final Calls calls = new Calls() {
+        @Override
+        public <T> T call(OnSession<T> call) throws ServerException {
+            try {
+                return call.on(session);
+            } catch (SQLException e) {
+                throw Failures.exception(DONOR, e, false);
+            }
+        }
+    };
+    private final JdbcCloning cloning =
+            new JdbcCloning(calls, calls, key -> List.of(new Accounts.Account("quorate", Secret.of("it's"))));
+
+    private List<String> sent() {
+        return session.sent.stream().flatMap(List::stream).toList();
+    }
+
+    @Test
+    void theServerIsNotSuperReadOnlyWhenItTakesACopy() throws ServerException {
+        assertThat(cloning.take(DONOR)).isTrue();
+        assertThat(sent())
+                .containsExactly(
+                        "SET GLOBAL super_read_only = 0",
+                        "SET GLOBAL clone_valid_donor_list = 'db3:3306'",
+                        "CLONE INSTANCE FROM 'quorate'@'db3':3306 IDENTIFIED BY 'it''s'");
+    }
+
+    @Test
+    void aServerThatNobodySupervisesHasItsCopyAndStops() throws ServerException {
+        session.fails("CLONE", 3707);
+        assertThat(cloning.take(DONOR)).isFalse();
+    }
+
+    @Test
+    void thePluginIsLoadedWhereItIsMissingAndTheServerIsAsClosedAsBefore() throws ServerException {
+        session.answers("SELECT @@global.super_read_only", Row.of("closed", "1"))
+                .fails("INSTALL PLUGIN", 1126);
+        assertThatThrownBy(cloning::prepare).isInstanceOf(ServerException.class);
+        assertThat(sent()).last().isEqualTo("SET GLOBAL super_read_only = 1");
+
+        session.answers("SELECT 1 FROM information_schema.plugins", Row.of("1", "1"));
+        int before = sent().size();
+        cloning.prepare();
+        assertThat(sent()).hasSize(before + 1);
+    }
+
+    @Test
+    void aCopyThatWasRunningWhenTheServerCrashedHasFailed() throws ServerException {
+        session.answers(
+                "SELECT begin_time", Row.of("begun", "today", "state", "In Progress", "is_older_than_server", "0"));
+        assertThat(cloning.last()).get().extracting(Cloning.Copy::state).isEqualTo(State.RUNNING);
+        session.answers(
+                "SELECT begin_time", Row.of("begun", "today", "state", "In Progress", "is_older_than_server", "1"));
+        assertThat(cloning.last()).get().extracting(Cloning.Copy::state).isEqualTo(State.FAILED);
+        session.answers(
+                "SELECT begin_time", Row.of("begun", "today", "state", "Completed", "is_older_than_server", "1"));
+        assertThat(cloning.last()).get().extracting(Cloning.Copy::state).isEqualTo(State.DONE);
+        session.fails("SELECT begin_time", 1146);
+        assertThat(cloning.last()).isEmpty();
+    }
+}

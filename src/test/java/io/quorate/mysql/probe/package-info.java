@@ -1,0 +1,4 @@
+@NullMarked
+package io.quorate.mysql.probe;
+
+import org.jspecify.annotations.NullMarked;

@@ -1,0 +1,137 @@
+package io.quorate.mysql.resolve;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.quorate.model.InstanceKey;
+import io.quorate.mysql.Settings;
+import java.net.InetAddress;
+import java.time.Duration;
+import java.time.Instant;
+import java.time.InstantSource;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import org.junit.jupiter.api.Test;
+
+/** Which server a replica follows, whatever it calls it. */
+class KnownPeersTest {
+
+    private static final InstanceKey DB1 = new InstanceKey("db1", 3306);
+    private static final InstanceKey DB2 = new InstanceKey("db2", 3306);
+    private static final InstanceKey VIP = new InstanceKey("vip", 3306);
+
+    private Instant now = Instant.parse("2026-01-01T00:00:00Z");
+    private final Map<InstanceKey, String> registered = new TreeMap<>();
+    /** What the server at the virtual name calls itself. */
+    private InstanceKey atVip = VIP;
+
+    private final KnownPeers peers = new KnownPeers(
+            new HostnameResolver(Settings.Names.DEFAULT, new NoNames(), (InstantSource) () -> now),
+            () -> registered,
+            new SourceIdentifier(reachedBy -> reachedBy.equals(VIP) ? atVip : reachedBy, (InstantSource) () -> now));
+
+    private static final class NoNames implements NameService {
+
+        @Override
+        public String canonicalName(String host, Duration limit) {
+            return host;
+        }
+
+        @Override
+        public List<InetAddress> addresses(String host, Duration limit) {
+            return List.of();
+        }
+    }
+
+    @Test
+    void aNameThatNobodyHasResolvedForLongStillMeansItsServer() {
+        peers.learn(VIP, DB1);
+        peers.met(DB1, "uuid-1");
+        assertThat(peers.source(VIP, "uuid-1", true)).isEqualTo(DB1);
+        now = now.plus(Duration.ofHours(2));
+        assertThat(peers.source(VIP, "uuid-1", true)).isEqualTo(DB1);
+        now = now.plus(Duration.ofHours(2));
+        assertThat(peers.source(VIP, "uuid-1", false))
+                .as("the primary died meanwhile")
+                .isEqualTo(DB1);
+    }
+
+    @Test
+    void soItDoesForAReplicaThatHasNeverConnected() {
+        peers.met(DB1, "uuid-1");
+        peers.learn(new InstanceKey("vip", 3310), new InstanceKey("db1", 3310));
+        assertThat(peers.source(VIP, "", false)).isEqualTo(DB1);
+        now = now.plus(Duration.ofHours(2));
+        assertThat(peers.source(VIP, "", false)).isEqualTo(DB1);
+    }
+
+    @Test
+    void aVirtualNameThatHasMovedMeansTheServerItHasMovedTo() {
+        peers.met(DB1, "uuid-1");
+        peers.met(DB2, "uuid-2");
+        peers.learn(VIP, DB1);
+        assertThat(peers.source(VIP, "uuid-2", true)).isEqualTo(DB2);
+        assertThat(peers.resolve("vip")).isEqualTo("db2");
+    }
+
+    @Test
+    void aReplicaThatIsNotConnectedYetFollowsWhomItNames() {
+        peers.met(DB1, "uuid-1");
+        peers.met(DB2, "uuid-2");
+        assertThat(peers.source(DB2, "uuid-1", false)).isEqualTo(DB2);
+        assertThat(peers.source(DB2, "", false)).isEqualTo(DB2);
+    }
+
+    @Test
+    void copiedDisksTellNothing() {
+        peers.met(DB1, "uuid-1");
+        peers.met(DB2, "uuid-1");
+        assertThat(peers.source(VIP, "uuid-1", true)).isEqualTo(VIP);
+        peers.met(DB2, "uuid-2");
+        assertThat(peers.source(VIP, "uuid-1", true)).isEqualTo(DB1);
+    }
+
+    @Test
+    void theSameHostAtAnotherPortIsAnotherServer() {
+        peers.met(DB1, "uuid-1");
+        InstanceKey other = new InstanceKey("vip", 3307);
+        assertThat(peers.source(other, "uuid-1", true)).isEqualTo(other);
+    }
+
+    @Test
+    void whereNoUuidTellsTheSourceIsAskedForItsName() {
+        atVip = DB1;
+        assertThat(peers.source(VIP, "", false)).isEqualTo(VIP);
+        assertThat(peers.source(VIP, "", true)).isEqualTo(DB1);
+        peers.met(DB1, "");
+        now = now.plus(Duration.ofHours(2));
+        assertThat(peers.source(VIP, "", false))
+                .as("the primary died meanwhile")
+                .isEqualTo(DB1);
+    }
+
+    @Test
+    void aRegisteredNameStandsForItsServerWhereNoUuidTells() {
+        peers.met(DB1, "");
+        registered.put(DB1, "VIP");
+        registered.put(DB2, "vip");
+        assertThat(peers.source(VIP, "", false)).as("of two nobody knows which").isEqualTo(VIP);
+        registered.remove(DB2);
+        assertThat(peers.source(VIP, "", false)).isEqualTo(DB1);
+        peers.met(VIP, "");
+        assertThat(peers.source(VIP, "", false))
+                .as("a server that has this name")
+                .isEqualTo(VIP);
+    }
+
+    @Test
+    void aStoredAliasNamesADeadSourceUntilAReplicaConnectsElsewhere() {
+        peers.restore(DB1, "", List.of(VIP));
+        assertThat(peers.source(VIP, "", false)).isEqualTo(DB1);
+        now = now.plus(Duration.ofHours(2));
+        atVip = DB2;
+        assertThat(peers.source(VIP, "", true)).isEqualTo(DB2);
+        assertThat(peers.aliasesOf(DB1)).isEmpty();
+        assertThat(peers.aliasesOf(DB2)).containsExactly(VIP);
+    }
+}

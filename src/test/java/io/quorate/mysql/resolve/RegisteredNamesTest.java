@@ -1,0 +1,60 @@
+package io.quorate.mysql.resolve;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.quorate.model.InstanceKey;
+import io.quorate.model.ProbeFailure;
+import io.quorate.mysql.SourceChange;
+import io.quorate.mysql.SourceChange.Positioning;
+import io.quorate.mysql.sql.ServerException;
+import java.util.Map;
+import java.util.Optional;
+import org.junit.jupiter.api.Test;
+
+class RegisteredNamesTest {
+
+    private static final InstanceKey DB1 = new InstanceKey("db1", 3306);
+    private static final InstanceKey DB2 = new InstanceKey("db2", 3306);
+    private static final InstanceKey VIP = new InstanceKey("vip", 3306);
+
+    /** What answers at the virtual name; empty: nobody does. */
+    private Optional<InstanceKey> atVip = Optional.of(DB1);
+
+    private final RegisteredNames names = new RegisteredNames(() -> Map.of(DB1, "vip"), key -> {
+        InstanceKey there = key.equals(VIP) ? atVip.orElseThrow(RegisteredNamesTest::silence) : key;
+        return "server " + there;
+    });
+
+    private static ServerException silence() {
+        ProbeFailure failure = new ProbeFailure(ProbeFailure.Kind.TIMEOUT, "vip does not answer", false);
+        return new ServerException(failure, 0, new IllegalStateException());
+    }
+
+    private InstanceKey written(InstanceKey source) {
+        return names.applied(new SourceChange(source, Positioning.UNCHANGED, Optional.empty()))
+                .source();
+    }
+
+    @Test
+    void replicasGoByTheRegisteredName() {
+        assertThat(written(DB1)).isEqualTo(VIP);
+        assertThat(written(DB2)).isEqualTo(DB2);
+    }
+
+    @Test
+    void aDetachedSourceKeepsItsMark() {
+        assertThat(written(DB1.detached())).isEqualTo(DB1.detached());
+    }
+
+    @Test
+    void aNameThatLeadsElsewhereIsNotUsed() {
+        atVip = Optional.of(DB2);
+        assertThat(written(DB1)).isEqualTo(DB1);
+    }
+
+    @Test
+    void norIsOneWhereNobodyAnswers() {
+        atVip = Optional.empty();
+        assertThat(written(DB1)).isEqualTo(DB1);
+    }
+}

@@ -1,0 +1,36 @@
+package io.quorate.mysql.resolve;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.time.Duration;
+import java.time.Instant;
+import org.junit.jupiter.api.Test;
+
+class ResolveCacheTest {
+
+    private static final Instant AT = Instant.parse("2026-03-01T10:00:00Z");
+    private final ResolveCache cache = new ResolveCache(Duration.ofHours(1));
+
+    @Test
+    void tellsUntilWhenANameStands() {
+        cache.put("db1", "10.0.0.1", AT);
+        cache.putUnresolved("db2", AT);
+        assertThat(cache.ends("db1")).contains(AT.plus(Duration.ofHours(1)));
+        assertThat(cache.ends("db2")).contains(AT.plus(Duration.ofMinutes(1)));
+        assertThat(cache.ends("db3")).isEmpty();
+    }
+
+    @Test
+    void isBoundedWhateverNamesAreAskedFor() {
+        for (int i = 0; i < ResolveCache.MOST / 2; i++) {
+            cache.putUnresolved("typo" + i, AT);
+        }
+        Instant later = AT.plus(Duration.ofMinutes(2));
+        for (int i = 0; i < ResolveCache.MOST; i++) {
+            cache.put("host" + i, "x", later);
+        }
+        assertThat(cache.content(later)).as("lapsed ones went first").hasSize(ResolveCache.MOST);
+        cache.put("one-more", "x", later);
+        assertThat(cache.content(later)).containsOnlyKeys("one-more");
+    }
+}

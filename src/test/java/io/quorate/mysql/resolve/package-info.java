@@ -1,0 +1,4 @@
+@NullMarked
+package io.quorate.mysql.resolve;
+
+import org.jspecify.annotations.NullMarked;

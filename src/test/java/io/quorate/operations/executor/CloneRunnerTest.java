@@ -1,0 +1,119 @@
+package io.quorate.operations.executor;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.quorate.model.InstanceKey;
+import io.quorate.model.ProbeFailure;
+import io.quorate.model.Topologies;
+import io.quorate.mysql.Cloning;
+import io.quorate.mysql.Cloning.Copy.State;
+import io.quorate.mysql.sql.ServerException;
+import io.quorate.operations.run.FakeServers;
+import java.time.Duration;
+import java.util.ArrayDeque;
+import java.util.Deque;
+import java.util.List;
+import java.util.Optional;
+import org.junit.jupiter.api.Test;
+
+/** What a server says of its copy decides, however the call that began it ended. */
+class CloneRunnerTest {
+
+    private static final InstanceKey DONOR = Topologies.key("db3");
+    private static final Optional<Cloning.Copy> EARLIER = copy("monday", State.DONE, "");
+
+    private final FakeServers servers = FakeServers.of(Topologies.parse("db1 gtid=1-900"));
+    private final Deque<Optional<Cloning.Copy>> answers = new ArrayDeque<>();
+    private final ScriptedCloning cloning = new ScriptedCloning();
+
+    private static Optional<Cloning.Copy> copy(String begun, State state, String error) {
+        return Optional.of(new Cloning.Copy(begun, state, error));
+    }
+
+    private Optional<String> take(Duration returnsWithin) throws ServerException {
+        servers.server("db1").clonesBy(cloning);
+        return new CloneRunner(servers.forOperations(Topologies.key("db1")), length -> {}, returnsWithin)
+                .take(DONOR, Duration.ofMinutes(1));
+    }
+
+    @Test
+    void isDoneWhenTheServerIsBackAsThatCopyAndThenItIsClosed() throws ServerException {
+        answers.addAll(
+                List.of(EARLIER, copy("today", State.RUNNING, ""), Optional.empty(), copy("today", State.DONE, "")));
+        cloning.breaksAt = 2;
+        assertThat(take(Duration.ofMinutes(1))).isEmpty();
+        assertThat(servers.server("db1").isWritable()).isFalse();
+        assertThat(answers).isEmpty();
+    }
+
+    @Test
+    void aLostConnectionIsNoEnd() throws ServerException {
+        cloning.failure = Optional.of(failure(0));
+        answers.addAll(List.of(Optional.empty(), copy("today", State.RUNNING, ""), copy("today", State.DONE, "")));
+        assertThat(take(Duration.ofMinutes(1))).isEmpty();
+    }
+
+    @Test
+    void whatWasRefusedBeforeItBeganIsToldInTheServersWords() throws ServerException {
+        cloning.failure = Optional.of(failure(1227));
+        answers.addAll(List.of(EARLIER, EARLIER));
+        assertThat(take(Duration.ofMinutes(1))).contains("error 1227; GRANT it there to this program's account");
+    }
+
+    @Test
+    void aCopyThatBrokeOffLeavesNoDataToRelyOn() throws ServerException {
+        answers.addAll(List.of(Optional.empty(), copy("today", State.FAILED, "disk full")));
+        assertThat(take(Duration.ofMinutes(1)))
+                .contains("the copy broke off: disk full; its own data may be gone: repeat it");
+        assertThat(servers.server("db1").isWritable()).isFalse();
+    }
+
+    @Test
+    void whoDoesNotComeBackHasToBeStartedByHand() throws ServerException {
+        answers.addAll(List.of(Optional.empty(), Optional.empty()));
+        cloning.breaksAt = 1;
+        assertThat(take(Duration.ZERO))
+                .get()
+                .asString()
+                .contains("it has not come back", "error 3707", "Start it, then set-read-only db1:3306");
+    }
+
+    private static ServerException failure(int number) {
+        ProbeFailure why = new ProbeFailure(ProbeFailure.Kind.SERVER_ERROR, "error " + number, false);
+        return new ServerException(why, number, new IllegalStateException("scripted"));
+    }
+
+    /** Answers what it was told, one after another. */
+    private final class ScriptedCloning implements Cloning {
+
+        private Optional<ServerException> failure = Optional.empty();
+        private int breaksAt = -1;
+        private int asked;
+
+        @Override
+        public void offer() {
+            throw new UnsupportedOperationException("this server takes a copy");
+        }
+
+        @Override
+        public void prepare() {}
+
+        @Override
+        public boolean take(InstanceKey donor) throws ServerException {
+            assertThat(donor).isEqualTo(DONOR);
+            if (failure.isPresent()) {
+                throw failure.get();
+            }
+            return false;
+        }
+
+        @Override
+        public Optional<Copy> last() throws ServerException {
+            Optional<Copy> answer = answers.remove();
+            if (asked++ == breaksAt) {
+                throw failure(0);
+            }
+            return answer;
+        }
+    }
+}

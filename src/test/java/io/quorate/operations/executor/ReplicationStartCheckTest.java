@@ -1,0 +1,89 @@
+package io.quorate.operations.executor;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.quorate.model.InstanceKey;
+import io.quorate.model.Topologies;
+import io.quorate.model.gtid.GtidSet;
+import io.quorate.mysql.sql.ServerException;
+import io.quorate.operations.plan.Step;
+import io.quorate.operations.run.FakeServer;
+import io.quorate.operations.run.FakeServers;
+import java.time.Duration;
+import java.util.Optional;
+import org.junit.jupiter.api.Test;
+
+/** A replica runs, and lacks something that its source has, or nothing. */
+class ReplicationStartCheckTest {
+
+    private static final InstanceKey REPLICA = Topologies.key("db2");
+    private static final Duration LIMIT = Duration.ofSeconds(10);
+    private static final GtidSet OF_THE_SOURCE_ALONE = GtidSet.parse("33333333-3333-3333-3333-333333333333:1");
+
+    private final FakeServers servers = FakeServers.of(Topologies.parse("""
+            db1 primary gtid=1-900
+            + db2 gtid=1-900
+            """));
+    private final FakeServer replica = servers.server("db2");
+
+    private Optional<String> await(Step.AwaitReplicating step) throws ServerException {
+        try (ServerConnections lines = new ServerConnections(servers)) {
+            return new ReplicationStartCheck(lines, lines.to(REPLICA), time -> {}).await(step);
+        }
+    }
+
+    private long looks() {
+        return replica.calls().stream().filter("readStatus"::equals).count();
+    }
+
+    @Test
+    void onTrialItFailsWithTheFirstTransactionThatStopsIt() throws ServerException {
+        servers.server("db1").commit(OF_THE_SOURCE_ALONE);
+        replica.diverge();
+        replica.receiveAfter(3);
+        assertThat(await(Step.AwaitReplicating.onTrial(REPLICA, "", LIMIT)))
+                .contains("its SQL thread stopped with error 1062: Duplicate entry");
+    }
+
+    @Test
+    void onTrialItIsWatchedUntilItHasExecutedSomething() throws ServerException {
+        servers.server("db1").commit(OF_THE_SOURCE_ALONE);
+        replica.receiveAfter(3);
+        assertThat(await(Step.AwaitReplicating.onTrial(REPLICA, "", LIMIT))).isEmpty();
+        assertThat(replica.executed().contains(OF_THE_SOURCE_ALONE)).isTrue();
+        assertThat(looks()).isEqualTo(4);
+    }
+
+    @Test
+    void whoLacksNothingIsNotWatched() throws ServerException {
+        assertThat(await(Step.AwaitReplicating.onTrial(REPLICA, "", LIMIT))).isEmpty();
+        assertThat(looks()).isEqualTo(1);
+    }
+
+    @Test
+    void inARecoveryThreadsThatRunAreEnough() throws ServerException {
+        servers.server("db1").commit(OF_THE_SOURCE_ALONE);
+        replica.receiveAfter(3);
+        assertThat(await(new Step.AwaitReplicating(REPLICA, "", LIMIT))).isEmpty();
+        assertThat(looks()).isEqualTo(1);
+        assertThat(servers.server("db1").calls()).isEmpty();
+    }
+
+    @Test
+    void aSourceThatIsGoneIsNotWaitedFor() throws ServerException {
+        servers.server("db1").die();
+        assertThat(await(new Step.AwaitReplicating(REPLICA, "", Duration.ofHours(1))))
+                .contains("it does not replicate yet, since db1:3306 does not answer");
+        assertThat(looks()).as("about a second").isEqualTo(50);
+    }
+
+    @Test
+    void aSourceThatLivesIsGivenAllTheTime() throws ServerException {
+        replica.stayDisconnected();
+        servers.server("db1").die();
+        await(new Step.AwaitReplicating(REPLICA, "", Duration.ZERO));
+        servers.server("db1").comeUp();
+        assertThat(await(new Step.AwaitReplicating(REPLICA, "", Duration.ofMillis(100))))
+                .contains("it does not replicate yet");
+    }
+}

@@ -1,0 +1,160 @@
+package io.quorate.operations.pseudogtid;
+
+import io.quorate.model.BinlogCoordinates;
+import io.quorate.model.BinlogCoordinates.Kind;
+import io.quorate.model.ChannelSecurity;
+import io.quorate.model.InstanceKey;
+import io.quorate.model.ProbeFailure;
+import io.quorate.model.ReplicationChannel;
+import io.quorate.model.ReplicationError;
+import io.quorate.model.ReplicationLag;
+import io.quorate.model.ThreadState;
+import io.quorate.mysql.BinaryLogFile;
+import io.quorate.mysql.BinaryLogs;
+import io.quorate.mysql.BinlogEvent;
+import io.quorate.mysql.ReplicationStatus;
+import io.quorate.mysql.sql.ServerException;
+import io.quorate.operations.run.EmptyLogs;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+
+/** A server's logs in memory, as strict about places as the strictest server. Events are ten bytes long. */
+final class FakeLogs implements LogServer, EmptyLogs {
+
+    private final Map<String, List<BinlogEvent>> binary = new TreeMap<>();
+    private final Map<String, List<BinlogEvent>> relay = new TreeMap<>();
+    private boolean replicates;
+    private BinlogCoordinates executed = BinlogCoordinates.NONE;
+    int reads;
+
+    /** Begins a file, and writes to it. */
+    FakeLogs file(String name, String... lines) {
+        binary.put(name, new ArrayList<>(List.of(begin(name, Kind.BINARY_LOG))));
+        return write(name, lines);
+    }
+
+    FakeLogs write(String name, String... lines) {
+        add(eventsOf(name), name, Kind.BINARY_LOG, lines);
+        return this;
+    }
+
+    /** Begins a relay log, all executed. */
+    FakeLogs relayFile(String name, String... lines) {
+        relay.put(name, new ArrayList<>(List.of(begin(name, Kind.RELAY_LOG))));
+        add(relay.get(name), name, Kind.RELAY_LOG, lines);
+        executed = BinlogCoordinates.relay(name, end(relay.get(name)));
+        return this;
+    }
+
+    private List<BinlogEvent> eventsOf(String name) {
+        return binary.getOrDefault(name, new ArrayList<>());
+    }
+
+    FakeLogs executedUpTo(String file, long position) {
+        executed = BinlogCoordinates.relay(file, position);
+        return this;
+    }
+
+    FakeLogs purge(String name) {
+        binary.remove(name);
+        relay.remove(name);
+        return this;
+    }
+
+    FakeLogs replicates(boolean whether) {
+        replicates = whether;
+        return this;
+    }
+
+    private static BinlogEvent begin(String name, Kind kind) {
+        return new BinlogEvent(new BinlogCoordinates(name, 4, kind), "Format_desc", 99, 14, "Server ver: 8");
+    }
+
+    private static void add(List<BinlogEvent> events, String file, Kind kind, String... lines) {
+        for (String line : lines) {
+            long at = end(events);
+            int blank = line.indexOf(' ');
+            events.add(new BinlogEvent(
+                    new BinlogCoordinates(file, at, kind), line.substring(0, blank), 1, 0, line.substring(blank + 1)));
+        }
+    }
+
+    private static long end(List<BinlogEvent> events) {
+        return events.isEmpty() ? 4 : events.get(events.size() - 1).at().position() + 10;
+    }
+
+    @Override
+    public BinaryLogs binaryLogs() {
+        return this;
+    }
+
+    @Override
+    public Optional<BinlogCoordinates> logEnd() {
+        return binary.keySet().stream()
+                .reduce((a, b) -> b)
+                .map(name -> BinlogCoordinates.binary(name, end(eventsOf(name))));
+    }
+
+    @Override
+    public ReplicationStatus status() {
+        ThreadState sql = replicates ? ThreadState.RUNNING : ThreadState.STOPPED;
+        return new ReplicationStatus(
+                executed.isEmpty() && !replicates ? List.of() : List.of(channel(sql)), Optional.empty(), true, true);
+    }
+
+    private ReplicationChannel channel(ThreadState sql) {
+        return new ReplicationChannel(
+                "",
+                new InstanceKey("source", 3306),
+                "",
+                "repl",
+                sql,
+                sql,
+                ReplicationError.NONE,
+                ReplicationError.NONE,
+                BinlogCoordinates.NONE,
+                BinlogCoordinates.NONE,
+                executed,
+                Optional.empty(),
+                ReplicationChannel.Positioning.FILE_AND_POSITION,
+                ReplicationLag.UNKNOWN,
+                Duration.ZERO,
+                false,
+                ChannelSecurity.PLAIN);
+    }
+
+    @Override
+    public List<BinaryLogFile> list() {
+        return binary.keySet().stream()
+                .map(name -> new BinaryLogFile(name, end(eventsOf(name))))
+                .toList();
+    }
+
+    @Override
+    public List<BinlogEvent> events(BinlogCoordinates from, String channel, int limit) throws ServerException {
+        reads++;
+        List<BinlogEvent> all = (from.kind() == Kind.RELAY_LOG ? relay : binary).get(from.file());
+        if (all == null) {
+            throw noSuchPlace(from);
+        }
+        int first = 0;
+        while (first < all.size() && all.get(first).at().position() < Math.max(4, from.position())) {
+            first++;
+        }
+        boolean isPlace = first < all.size() && all.get(first).at().position() == Math.max(4, from.position());
+        if (!isPlace) {
+            throw noSuchPlace(from);
+        }
+        return all.subList(first, Math.min(all.size(), first + limit));
+    }
+
+    private static ServerException noSuchPlace(BinlogCoordinates from) {
+        String message = "Could not find target log: " + from;
+        return new ServerException(
+                new ProbeFailure(ProbeFailure.Kind.SERVER_ERROR, message, false), 1220, new Exception(message));
+    }
+}

@@ -1,0 +1,4 @@
+@NullMarked
+package io.quorate.operations.pseudogtid;
+
+import org.jspecify.annotations.NullMarked;

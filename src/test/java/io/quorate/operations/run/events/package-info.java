@@ -1,4 +1,0 @@
-@NullMarked
-package io.quorate.operations.run.events;
-
-import org.jspecify.annotations.NullMarked;

@@ -1,0 +1,55 @@
+package io.quorate.publishing.external;
+
+import static io.quorate.readmodel.SampleServers.NOW;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import io.quorate.config.Configuration;
+import io.quorate.config.ConfigurationLoader;
+import io.quorate.config.Surroundings;
+import io.quorate.log.Leadership;
+import io.quorate.readmodel.FakeLog;
+import io.quorate.readmodel.LiveReadModel;
+import io.quorate.readmodel.SampleServers;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.time.InstantSource;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+class PrimaryPublisherTest {
+
+    private final FakeLog log = new FakeLog();
+    private final LiveReadModel readModel = SampleServers.readModel(log);
+
+    @TempDir
+    Path folder;
+
+    private Configuration configuration() throws IOException {
+        Path file = Files.writeString(folder.resolve("quorate.conf.json"), "{}");
+        return new ConfigurationLoader(Surroundings.ofProcess())
+                .load(file)
+                .configuration()
+                .orElseThrow();
+    }
+
+    /** Else stores outside would learn of a failover a minute late when the leader that ran it dies. */
+    @Test
+    void aNewLeaderPublishesAsSoonAsItIsConfirmed() throws IOException {
+        log.lead(Leadership.NONE);
+        try (PrimaryPublisher publishing =
+                PrimaryPublisher.start(configuration(), log, readModel, new FakeNames(), InstantSource.fixed(NOW))) {
+            log.elect(2);
+            assertThat(publishing.facts()).isEmpty();
+            assertThat(log.proposed()).isEmpty();
+            log.confirm();
+            await().atMost(Duration.ofSeconds(10))
+                    .until(() -> log.state()
+                            .keyValues()
+                            .get(StoredPrimaries.SERIES_KEY)
+                            .isPresent());
+        }
+    }
+}

@@ -1,0 +1,212 @@
+package io.quorate.publishing.external;
+
+import static io.quorate.readmodel.SampleServers.NOW;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.quorate.kv.Publication;
+import io.quorate.kv.Stamp;
+import io.quorate.model.FailureSummary;
+import io.quorate.model.RecoveryKind;
+import io.quorate.model.ServerStatus;
+import io.quorate.readmodel.FakeLog;
+import io.quorate.readmodel.LiveReadModel;
+import io.quorate.readmodel.PastRecoveries;
+import io.quorate.readmodel.SampleServers;
+import io.quorate.statemachine.ClusterChange;
+import io.quorate.statemachine.KeyValueChange.PutKeyValues;
+import io.quorate.statemachine.RecoveryChange;
+import io.quorate.statemachine.RecoveryChange.RegisterRecovery;
+import java.net.InetAddress;
+import java.net.UnknownHostException;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.concurrent.CompletableFuture;
+import org.junit.jupiter.api.Test;
+
+/** The cluster {@code shop} has db1 at its head and db2 below; {@code pay1} is the head of another cluster. */
+class PrimarySubmissionTest {
+
+    private static final String SHOP = "mysql/master/shop";
+
+    private final FakeLog log = new FakeLog();
+    private final FakeNames names = new FakeNames();
+    private final LiveReadModel readModel = SampleServers.readModel(log);
+    private final PrimarySubmission submission = new PrimarySubmission(log, readModel, names, "mysql/master/");
+
+    @Test
+    void aHeadThatNobodyPublishedIs() throws UnknownHostException {
+        names.addresses = CompletableFuture.completedFuture(List.of(InetAddress.getByName("10.1.2.3")));
+        readModel.publish(SampleServers.shop());
+
+        submission.submit();
+
+        assertThat(store())
+                .containsEntry(SHOP, "db1:3306")
+                .containsEntry(SHOP + "/hostname", "db1")
+                .containsEntry(SHOP + "/port", "3306")
+                .containsEntry(SHOP + "/ipv4", "10.1.2.3")
+                .containsEntry(SHOP + "/ipv6", "");
+    }
+
+    @Test
+    void whatIsPublishedAlreadyIsNotWrittenAgain() {
+        readModel.publish(SampleServers.shop());
+        submission.submit();
+        long revision = log.state().keyValues().revision();
+
+        submission.submit();
+
+        assertThat(log.state().keyValues().revision()).isEqualTo(revision);
+    }
+
+    @Test
+    void aServerThatAnswersAndIsReadOnlyHasGivenUp() {
+        readModel.publish(SampleServers.shop());
+        put("db2:3306");
+
+        submission.submit();
+
+        assertThat(store()).containsEntry(SHOP, "db1:3306");
+    }
+
+    @Test
+    void aFormerNameOfTheClusterFollowsIt() {
+        readModel.publish(SampleServers.shop());
+        put("db2:3306");
+        log.propose(new PutKeyValues(new TreeMap<>(Map.of("mysql/master/store", "db2:3306"))));
+
+        submission.submit();
+
+        assertThat(store()).containsEntry("mysql/master/store", "db1:3306");
+    }
+
+    @Test
+    void aServerThatNobodyWatchesHasGivenUp() {
+        readModel.publish(SampleServers.shop());
+        put("gone:3306");
+
+        submission.submit();
+
+        assertThat(store()).containsEntry(SHOP, "db1:3306");
+    }
+
+    @Test
+    void aWritableServerIsNotReplacedByAnother() {
+        readModel.publish(SampleServers.shop());
+        readModel.publish(SampleServers.payments());
+        put("pay1:3306");
+
+        submission.submit();
+
+        assertThat(store()).containsEntry(SHOP, "pay1:3306");
+    }
+
+    @Test
+    void aServerThatDoesNotAnswerIsNotKnownToHaveGivenUp() {
+        readModel.publish(SampleServers.shop());
+        readModel.publish(
+                SampleServers.topology("dead:3306", SampleServers.failed(SampleServers.primary("dead", "other"))));
+        put("dead:3306");
+
+        submission.submit();
+
+        assertThat(store()).containsEntry(SHOP, "dead:3306");
+    }
+
+    @Test
+    void aHeadThatDoesNotAnswerIsNotPublished() {
+        readModel.publish(
+                SampleServers.topology("dead:3306", SampleServers.failed(SampleServers.primary("dead", "shop"))));
+
+        submission.submit();
+
+        assertThat(store()).isEmpty();
+    }
+
+    @Test
+    void nothingIsSubmittedWhileTheClusterIsRecovered() {
+        readModel.publish(SampleServers.shop());
+        FailureSummary failure = new FailureSummary(
+                SampleServers.key("db1"),
+                "DeadMaster",
+                "",
+                List.of(),
+                "db1:3306",
+                "shop",
+                "",
+                true,
+                false,
+                List.of(),
+                "");
+        log.propose(
+                new RegisterRecovery("u1", RecoveryKind.PRIMARY, failure, "n1", 1, 0, false, NOW, Duration.ofHours(1)));
+
+        submission.submit();
+
+        assertThat(store()).isEmpty();
+    }
+
+    @Test
+    void whatARecoveryPublishesMeanwhileStays() {
+        names.addresses = new CompletableFuture<>();
+        readModel.publish(SampleServers.shop());
+        submission.submit();
+        put("db2:3306");
+
+        names.addresses.complete(List.of());
+
+        assertThat(store()).containsEntry(SHOP, "db2:3306").doesNotContainKey(SHOP + "/hostname");
+    }
+
+    @Test
+    void addressesThatARecoveryLeftOutAreAdded() throws UnknownHostException {
+        names.addresses = CompletableFuture.completedFuture(List.of(InetAddress.getByName("10.1.2.3")));
+        TreeMap<String, String> pairs =
+                new TreeMap<>(Map.of(SHOP, "db2:3306", SHOP + "/hostname", "db2", SHOP + "/port", "3306"));
+        log.propose(new PutKeyValues(pairs));
+
+        submission.complete(List.of(new Publication(SHOP, pairs, new Stamp("abcd", 1))));
+
+        assertThat(store()).containsEntry(SHOP, "db2:3306").containsEntry(SHOP + "/ipv4", "10.1.2.3");
+    }
+
+    @Test
+    void theKeyFollowsAManualPromotionWhileTheOldPrimaryIsDead() {
+        readModel.publish(SampleServers.shop());
+        readModel.publish(
+                SampleServers.topology("dead:3306", SampleServers.failed(SampleServers.primary("dead", "shop"))));
+        log.propose(new ClusterChange.Identify(
+                "dead:3306",
+                "c-1",
+                "shop",
+                new TreeSet<>(List.of(SampleServers.key("dead"), SampleServers.key("db1")))));
+        put("dead:3306");
+        submission.submitChanged();
+        assertThat(store()).containsEntry(SHOP, "dead:3306");
+        log.propose(new ClusterChange.Follow("dead:3306", "db1:3306", ""));
+        submission.submitChanged();
+        assertThat(store()).containsEntry(SHOP, "db1:3306");
+    }
+
+    @Test
+    void aFencedServerIsNeverPublished() {
+        readModel.publish(SampleServers.shop());
+        String uid = new PastRecoveries(log).begun(RecoveryKind.PRIMARY, "db9");
+        log.propose(
+                new RecoveryChange.SetServerStatus(uid, SampleServers.key("db1"), ServerStatus.Event.FENCE, NOW, ""));
+        submission.submit();
+        assertThat(store()).isEmpty();
+    }
+
+    private void put(String head) {
+        log.propose(new PutKeyValues(new TreeMap<>(Map.of(SHOP, head))));
+    }
+
+    private SortedMap<String, String> store() {
+        return log.state().keyValues().pairs();
+    }
+}

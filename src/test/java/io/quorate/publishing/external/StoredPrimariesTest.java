@@ -1,0 +1,97 @@
+package io.quorate.publishing.external;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.quorate.kv.Publication;
+import io.quorate.kv.Stamp;
+import io.quorate.statemachine.ClusterState;
+import io.quorate.statemachine.KeyValueChange.PutKeyValues;
+import io.quorate.statemachine.KeyValueChange.WriteKeyValues;
+import io.quorate.statemachine.KeyValues;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import org.junit.jupiter.api.Test;
+
+class StoredPrimariesTest {
+
+    private static final StoredPrimaries HEADS = new StoredPrimaries("mysql/master/");
+
+    private ClusterState state = ClusterState.EMPTY;
+
+    @Test
+    void aClustersKeysAreOnePublicationStampedWithTheirNewestWrite() {
+        put(Map.of(StoredPrimaries.SERIES_KEY, "abcd"));
+        put(Map.of("other", "x"));
+        put(head("orders", "db1"));
+        put(Map.of("mysql/master/orders/ipv4", "10.0.0.1"));
+
+        assertThat(HEADS.all(store())).singleElement().satisfies(publication -> {
+            assertThat(publication.base()).isEqualTo("mysql/master/orders");
+            assertThat(publication.pairs())
+                    .hasSize(4)
+                    .containsEntry("mysql/master/orders", "db1:3306")
+                    .containsEntry("mysql/master/orders/ipv4", "10.0.0.1");
+            assertThat(publication.stamp()).isEqualTo(new Stamp("abcd", 4));
+            assertThat(publication.absent()).containsExactly("mysql/master/orders/ipv6");
+        });
+    }
+
+    @Test
+    void onlyWhatWasWrittenSinceIsNews() {
+        put(Map.of(StoredPrimaries.SERIES_KEY, "abcd"));
+        put(head("orders", "db1"));
+        long seen = store().revision();
+        put(head("users", "db9"));
+        put(Map.of("other", "x"));
+
+        assertThat(HEADS.since(seen, store())).extracting(Publication::base).containsExactly("mysql/master/users");
+        assertThat(HEADS.since(store().revision(), store())).isEmpty();
+    }
+
+    @Test
+    void withoutANameNothingIsPublishedAndWithItAllIs() {
+        put(head("orders", "db1"));
+        assertThat(HEADS.all(store())).isEmpty();
+        long seen = store().revision();
+
+        put(Map.of(StoredPrimaries.SERIES_KEY, "abcd"));
+
+        assertThat(HEADS.since(seen, store())).hasSize(1);
+    }
+
+    @Test
+    void aClusterWithoutAliasAndOneThatIsNamedLikeAPartStandForThemselves() {
+        put(Map.of(StoredPrimaries.SERIES_KEY, "abcd"));
+        put(Map.of("mysql/master/db1.example.com:3306", "db1.example.com:3306", "mysql/master/odd/port", "db7:3306"));
+
+        assertThat(HEADS.all(store()))
+                .extracting(Publication::base)
+                .containsExactly("mysql/master/db1.example.com:3306", "mysql/master/odd/port");
+    }
+
+    @Test
+    void aHeadThatWasDeletedIsNotPublished() {
+        put(Map.of(StoredPrimaries.SERIES_KEY, "abcd"));
+        put(head("orders", "db1"));
+        state = new WriteKeyValues(List.of(), new TreeMap<>(), new TreeSet<>(List.of("mysql/master/orders")))
+                .applyTo(state)
+                .state();
+
+        assertThat(HEADS.all(store())).extracting(Publication::base).doesNotContain("mysql/master/orders");
+    }
+
+    private static Map<String, String> head(String alias, String host) {
+        String base = "mysql/master/" + alias;
+        return Map.of(base, host + ":3306", base + "/hostname", host, base + "/port", "3306");
+    }
+
+    private void put(Map<String, String> pairs) {
+        state = new PutKeyValues(new TreeMap<>(pairs)).applyTo(state).state();
+    }
+
+    private KeyValues store() {
+        return state.keyValues();
+    }
+}

@@ -1,0 +1,4 @@
+@NullMarked
+package io.quorate.publishing.external;
+
+import org.jspecify.annotations.NullMarked;

@@ -1,0 +1,55 @@
+package io.quorate.readiness;
+
+import static io.quorate.readmodel.SampleServers.key;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.quorate.analysis.AnalysisSettings;
+import io.quorate.readmodel.FakeLog;
+import io.quorate.readmodel.LiveReadModel;
+import io.quorate.readmodel.SampleServers;
+import io.quorate.recovery.plan.RecoveryPolicy;
+import io.quorate.recovery.plan.outlook.Outlooks;
+import io.quorate.statemachine.ClusterChange;
+import java.time.Instant;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.atomic.AtomicLong;
+import org.junit.jupiter.api.Test;
+
+class LiveReadinessTest {
+
+    private final FakeLog log = new FakeLog();
+    private final LiveReadModel readModel = SampleServers.readModel(log);
+    private final AtomicLong seconds = new AtomicLong();
+    private final AtomicInteger asked = new AtomicInteger();
+
+    /** Each answer seems to take a second, so that it is given again for a while. */
+    private final LiveReadiness foresight = new LiveReadiness(
+            readModel,
+            cluster -> {
+                asked.incrementAndGet();
+                return new Outlooks.Rules(RecoveryPolicy.DEFAULT, AnalysisSettings.DEFAULT);
+            },
+            () -> NamedFilters.NONE,
+            () -> Instant.ofEpochSecond(seconds.incrementAndGet()));
+
+    @Test
+    void anAnswerAboutTheFleetIsGivenAgainUntilAPolicyChanges() {
+        readModel.publish(SampleServers.topology(
+                "db1:3306", SampleServers.seen(SampleServers.primary("db1", "shop", "db2", "db3"))));
+        log.propose(new ClusterChange.Identify("db1:3306", "c-1", "shop", new TreeSet<>(List.of(key("db1")))));
+
+        foresight.readiness(readModel.view());
+        int once = asked.get();
+        assertThat(once).isPositive();
+        foresight.readiness(readModel.view());
+        assertThat(asked).hasValue(once);
+
+        log.propose(new ClusterChange.SetPolicy("c-1", true, new TreeMap<>(Map.of("recoverPrimary", "false"))));
+        foresight.readiness(readModel.view());
+        assertThat(asked).hasValue(2 * once);
+    }
+}

@@ -1,0 +1,47 @@
+package io.quorate.service.local;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.quorate.model.InstanceKey;
+import io.quorate.model.Observation;
+import io.quorate.service.port.DiscoveryCommands;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.TimeoutException;
+import org.junit.jupiter.api.Test;
+
+class LimitedDiscoveryTest {
+
+    @Test
+    void probesPastTheLimitWaitAndThosePastTheQueueAreRefused() {
+        List<CompletableFuture<Observation>> started = new ArrayList<>();
+        DiscoveryCommands hanging = new DiscoveryCommands() {
+            @Override
+            public CompletionStage<Observation> probe(InstanceKey key) {
+                started.add(new CompletableFuture<>());
+                return started.get(started.size() - 1);
+            }
+
+            @Override
+            public boolean isIgnored(InstanceKey key) {
+                return false;
+            }
+        };
+        LimitedDiscovery limited = new LimitedDiscovery(hanging, Runnable::run);
+        InstanceKey key = new InstanceKey("db1", 3306);
+        int capacity = LimitedDiscovery.MAX_RUNNING + LimitedDiscovery.MAX_WAITING;
+        for (int i = 0; i < capacity; i++) {
+            limited.probe(key);
+        }
+        assertThat(started).hasSize(LimitedDiscovery.MAX_RUNNING);
+        assertThat(limited.probe(key)).isCompletedExceptionally();
+
+        for (int i = 0; i < capacity; i++) {
+            started.get(i).completeExceptionally(new TimeoutException());
+        }
+        limited.probe(key);
+        assertThat(started).hasSize(capacity + 1);
+    }
+}

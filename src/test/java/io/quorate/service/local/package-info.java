@@ -1,0 +1,4 @@
+@NullMarked
+package io.quorate.service.local;
+
+import org.jspecify.annotations.NullMarked;

@@ -1,0 +1,226 @@
+package io.quorate.service.port;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import io.quorate.analysis.AnalysisChangelog;
+import io.quorate.analysis.AnalysisSettings;
+import io.quorate.analysis.Analyzer;
+import io.quorate.http.Described;
+import io.quorate.http.TestNode;
+import io.quorate.model.RecoveryKind;
+import io.quorate.model.Topologies;
+import io.quorate.model.Topology;
+import io.quorate.readmodel.PastRecoveries;
+import io.quorate.statemachine.ClusterChange;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** What version 2 says of recoveries that have not begun. The node's policy covers no cluster. */
+class ReadinessQueriesTest {
+
+    private TestNode node;
+    private Described described;
+
+    @BeforeEach
+    void start() {
+        node = new TestNode();
+        described = new Described(node.get("/api/v2/openapi.json").json());
+    }
+
+    @AfterEach
+    void stop() {
+        node.close();
+    }
+
+    private JsonNode get(String target) {
+        TestNode.Seen seen = node.get("/api/v2/" + target);
+        described.check("GET", "/api/v2/" + target, seen.status(), seen.contentType(), seen.body());
+        assertThat(seen.status()).isEqualTo(200);
+        return seen.json();
+    }
+
+    private static JsonNode check(JsonNode outlook, String gate) {
+        for (JsonNode check : outlook.path("checks")) {
+            if (check.path("gate").asText().equals(gate)) {
+                return check;
+            }
+        }
+        throw new AssertionError(gate + " is not among " + outlook.path("checks"));
+    }
+
+    @Test
+    void tellsWhatWouldKeepAClusterFromBeingRecovered() {
+        JsonNode shop = get("clusters/shop/readiness");
+        JsonNode summary = shop.path("summary");
+        assertThat(summary.path("state").asText()).isEqualTo("not_ready");
+        assertThat(summary.path("obstacle").asText()).isEqualTo("cluster_filter");
+        assertThat(summary.path("remedy").asText())
+                .startsWith("quorate-client policy shop set recoverPrimary=true; or ");
+        assertThat(summary.path("successor").asText()).isEqualTo("db2:3306");
+        JsonNode filter = check(shop.path("primary"), "cluster_filter");
+        assertThat(filter.path("result").asText()).isEqualTo("fail");
+        assertThat(filter.path("setBy").asText()).isEqualTo("RecoverMasterClusterFilters");
+        assertThat(check(shop.path("primary"), "global_switch").path("result").asText())
+                .isEqualTo("pass");
+        List<String> statements = new ArrayList<>();
+        shop.path("primary")
+                .path("steps")
+                .forEach(step -> step.path("statements")
+                        .forEach(statement ->
+                                statements.add(step.path("instance").asText() + " " + statement.asText())));
+        assertThat(statements).contains("db2:3306 SET GLOBAL read_only = 0");
+    }
+
+    /** The answer is as young as the last change that was acknowledged. */
+    @Test
+    void seesASwitchAsSoonAsItIsTurned() {
+        node.get("/api/disable-global-recoveries");
+        assertThat(check(get("clusters/shop/readiness").path("primary"), "global_switch")
+                        .path("remedy")
+                        .asText())
+                .isEqualTo("quorate-client enable-global-recoveries");
+    }
+
+    @Test
+    void saysOnANodeWithoutLeaderThatNobodyWouldActAtAll() {
+        node.log.loseQuorum();
+        assertThat(check(get("clusters/shop/readiness").path("primary"), "leader")
+                        .path("result")
+                        .asText())
+                .isEqualTo("fail");
+    }
+
+    @Test
+    void listsAllClustersAndWhatFindsNothing() {
+        JsonNode fleet = get("readiness");
+        assertThat(fleet.path("isReady").asBoolean()).isFalse();
+        assertThat(fleet.path("clusters").findValuesAsText("cluster"))
+                .containsExactlyInAnyOrder("db1:3306", "pay1:3306");
+        assertThat(fleet.path("idleEntries").findValuesAsText("sentence"))
+                .containsExactly("RecoverMasterClusterFilters: \"alias=shpo\" finds no cluster that is known");
+    }
+
+    @Test
+    void listsExpressionsOfPoliciesThatFindNothing() {
+        node.log.propose(new ClusterChange.Identify("db1:3306", "c-1", "shop", new TreeSet<>()));
+        setNeverPromote("db2");
+        assertThat(idleEntries()).hasSize(1);
+        setNeverPromote("old-db");
+        assertThat(idleEntries()).contains("neverPromote of shop: \"old-db\" finds no host that is known");
+    }
+
+    private void setNeverPromote(String expression) {
+        node.log.propose(new ClusterChange.SetPolicy("c-1", true, new TreeMap<>(Map.of("neverPromote", expression))));
+    }
+
+    private List<String> idleEntries() {
+        return get("readiness").path("idleEntries").findValuesAsText("sentence");
+    }
+
+    @Test
+    void explainsWhatIsWrongNow() {
+        Topology orders = Topologies.parse("db7 primary refused\n+ db8 io-error\n+ db9 io-stopped", TestNode.NOW);
+        node.readModel.publish(
+                orders,
+                Analyzer.analyze(orders, AnalysisSettings.DEFAULT, TestNode.NOW),
+                AnalysisChangelog.EMPTY,
+                Map.of());
+        JsonNode why = get("clusters/db9:3306/why");
+        JsonNode dead = why.path("failures").path(0);
+        assertThat(dead.path("instance").asText()).isEqualTo("db7:3306");
+        assertThat(dead.path("code").asText()).isEqualTo("dead_primary");
+        assertThat(dead.path("obstacle").asText()).isEqualTo("cluster_filter");
+        assertThat(why.path("primary").isNull()).as("it is among the failures").isTrue();
+        assertThat(why.path("lastRecovery").isNull()).isTrue();
+    }
+
+    /** Without RecoverNonWriteableMaster that is no failure, and with it none while somebody works on the server. */
+    @ParameterizedTest
+    @ValueSource(strings = {"", " maintenance"})
+    void saysThatNobodyCanWrite(String state) {
+        node.readModel.publish(Topologies.parse("db7 primary read-only" + state + "\n+ db8", TestNode.NOW));
+        assertThat(remarks("db7:3306"))
+                .containsExactly("nobody can write: the primary db7:3306 is read-only; open it:"
+                        + " quorate-client set-writeable db7:3306");
+        node.readModel.publish(Topologies.parse("db7 primary writable" + state + "\n+ db8", TestNode.NOW));
+        assertThat(remarks("db7:3306")).isEmpty();
+    }
+
+    @Test
+    void saysOfAServerThatWasReplacedByWhom() {
+        new PastRecoveries(node.log).recovered("db7:3306", "db8:3306", "db7:3306");
+        node.readModel.publish(Topologies.parse("db8 primary writable gtid=1-900\n+ db9", TestNode.NOW));
+        node.readModel.publish(Topologies.parse("db7 primary refused", TestNode.NOW));
+        assertThat(remarks("db7:3306"))
+                .containsExactly(
+                        "db7:3306 was replaced by db8:3306; once it answers again, let it replicate from there:"
+                                + " quorate-client rejoin db7:3306");
+        assertThat(remarks("db8:3306")).isEmpty();
+        node.readModel.publish(Topologies.parse("db7 primary read-only gtid=1-905", TestNode.NOW));
+        assertThat(remarks("db7:3306"))
+                .singleElement()
+                .asString()
+                .startsWith("db7:3306 was replaced by db8:3306; it has transactions that db8:3306 never had (")
+                .contains("quorate-client export-transactions db7:3306");
+    }
+
+    @Test
+    void saysOfACoPrimaryThatWasReplacedThatItComesBackByItself() {
+        new PastRecoveries(node.log).recovered(RecoveryKind.CO_PRIMARY, "db7:3306", "db8:3306");
+        node.readModel.publish(
+                Topologies.parse("db8 writable co-primary=db7\n+ db7 refused writable\n+ db9", TestNode.NOW));
+        assertThat(remarks("db8:3306"))
+                .containsExactly("db7:3306 was replaced by db8:3306; start it, and it replicates from there by itself,"
+                        + " read-only");
+    }
+
+    /** Nothing is left below it, so that it is no failure; but somebody asks since it is dead. */
+    @Test
+    void saysOfADeadServerThatIsNoFailureWhyNothingIsDone() {
+        node.readModel.publish(Topologies.parse(
+                "db7 refused writable group=g group-role=PRIMARY\n+ db8 group=g\n+ db9 group=g", TestNode.NOW));
+        assertThat(remarks("db7:3306"))
+                .containsExactly("db7:3306 does not answer; its replication group elects another primary by itself, if"
+                        + " most of it is left");
+        node.readModel.publish(Topologies.parse(
+                "db7 writable group=g group-role=PRIMARY\n+ db8 refused group=g\n+ db9 group=g", TestNode.NOW));
+        assertThat(remarks("db7:3306"))
+                .containsExactly(
+                        "db8:3306 does not answer; its replication group goes on without it, if most of it is left");
+        node.readModel.publish(Topologies.parse("db7 writable\n+ db8 refused\n+ db9 refused", TestNode.NOW));
+        assertThat(node.get("/api/begin-downtime/db9/3306/me/broken/1h").status())
+                .isEqualTo(200);
+        assertThat(remarks("db7:3306")).containsExactly("db8:3306 does not answer; nothing has to be repaired");
+    }
+
+    /** rejoin refuses servers that replicate. */
+    @Test
+    void saysOfTwoCoPrimariesThatAThirdServerReplacedThatTheyAreMoved() {
+        PastRecoveries past = new PastRecoveries(node.log);
+        past.recovered(RecoveryKind.CO_PRIMARY, "db7:3306", "db8:3306");
+        past.recovered(RecoveryKind.CO_PRIMARY, "db8:3306", "db9:3306");
+        node.readModel.publish(Topologies.parse("db9 primary writable", TestNode.NOW));
+        node.readModel.publish(Topologies.parse("db8 read-only co-primary=db7\n+ db7 read-only", TestNode.NOW));
+        assertThat(remarks("db8:3306"))
+                .containsExactlyInAnyOrder(
+                        "db7:3306 was replaced by db9:3306; let it replicate from there: quorate-client relocate db7:3306"
+                                + " db9:3306",
+                        "db8:3306 was replaced by db9:3306; let it replicate from there: quorate-client relocate db8:3306"
+                                + " db9:3306");
+    }
+
+    private List<String> remarks(String cluster) {
+        List<String> remarks = new ArrayList<>();
+        get("clusters/" + cluster + "/why").path("remarks").forEach(remark -> remarks.add(remark.asText()));
+        return remarks;
+    }
+}

@@ -1,0 +1,4 @@
+@NullMarked
+package io.quorate.service.port;
+
+import org.jspecify.annotations.NullMarked;
