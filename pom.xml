@@ -36,6 +36,10 @@
     <netty.version>4.1.138.Final</netty.version>
     <pcollections.version>5.0.0</pcollections.version>
     <re2j.version>1.8</re2j.version>
+    <lanterna.version>3.1.2</lanterna.version>
+    <bouncycastle.version>1.87</bouncycastle.version>
+    <d3.hierarchy.version>3.1.2</d3.hierarchy.version>
+    <axe.version>4.11.1</axe.version>
     <picocli.version>4.7.7</picocli.version>
     <jspecify.version>1.0.1</jspecify.version>
     <junit.version>5.14.5</junit.version>
@@ -183,6 +187,38 @@
       <groupId>io.micrometer</groupId>
       <artifactId>micrometer-core</artifactId>
       <version>${micrometer.version}</version>
+    </dependency>
+    <dependency>
+      <groupId>io.micrometer</groupId>
+      <artifactId>micrometer-registry-prometheus</artifactId>
+      <version>${micrometer.version}</version>
+    </dependency>
+    <dependency>
+      <groupId>io.micrometer</groupId>
+      <artifactId>micrometer-registry-graphite</artifactId>
+      <version>${micrometer.version}</version>
+      <exclusions>
+        <!-- Graphite over AMQP is not offered. -->
+        <exclusion>
+          <groupId>com.rabbitmq</groupId>
+          <artifactId>amqp-client</artifactId>
+        </exclusion>
+      </exclusions>
+    </dependency>
+    <dependency>
+      <groupId>com.googlecode.lanterna</groupId>
+      <artifactId>lanterna</artifactId>
+      <version>${lanterna.version}</version>
+    </dependency>
+    <dependency>
+      <groupId>org.bouncycastle</groupId>
+      <artifactId>bcpkix-jdk18on</artifactId>
+      <version>${bouncycastle.version}</version>
+    </dependency>
+    <dependency>
+      <groupId>org.webjars.npm</groupId>
+      <artifactId>d3-hierarchy</artifactId>
+      <version>${d3.hierarchy.version}</version>
     </dependency>
     <dependency>
       <groupId>org.apache.curator</groupId>
@@ -350,6 +386,19 @@
       <artifactId>selenium-chrome-driver</artifactId>
       <version>${selenium.version}</version>
       <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>com.deque.html.axe-core</groupId>
+      <artifactId>selenium</artifactId>
+      <version>${axe.version}</version>
+      <scope>test</scope>
+      <!-- Only the script /axe.min.js is used. -->
+      <exclusions>
+        <exclusion>
+          <groupId>*</groupId>
+          <artifactId>*</artifactId>
+        </exclusion>
+      </exclusions>
     </dependency>
   </dependencies>
 
@@ -524,6 +573,28 @@
           </archive>
         </configuration>
         <executions>
+          <execution>
+            <id>default-jar</id>
+            <configuration>
+              <excludes>
+                <exclude>io/quorate/demo/**</exclude>
+                <exclude>io/quorate/sandbox/**</exclude>
+              </excludes>
+            </configuration>
+          </execution>
+          <execution>
+            <id>demo</id>
+            <goals>
+              <goal>jar</goal>
+            </goals>
+            <configuration>
+              <classifier>demo</classifier>
+              <includes>
+                <include>io/quorate/demo/**</include>
+                <include>io/quorate/sandbox/**</include>
+              </includes>
+            </configuration>
+          </execution>
           <!-- What bin/quorate-client runs: a small jar is opened faster. -->
           <execution>
             <id>client</id>
