@@ -53,6 +53,8 @@
     <palantir.version>2.103.0</palantir.version>
     <!-- Processes that run test classes at the same time; 1 for quiet surroundings. -->
     <test.forks>2</test.forks>
+    <!-- On few cores, the optimising compiler and G1 cost a test JVM more time than they save. -->
+    <test.options>-XX:+UseSerialGC -XX:TieredStopAtLevel=1 -XX:ReservedCodeCacheSize=160m</test.options>
     <!-- What runs integration tests, but for those of groups of processes. -->
     <test.jvm>${java.home}/bin/java</test.jvm>
     <!-- JUnit tag expression that selects integration tests; the profiles below widen it. -->
@@ -509,7 +511,7 @@
         <artifactId>maven-surefire-plugin</artifactId>
         <version>3.6.1</version>
         <configuration>
-          <argLine>-XX:+UseSerialGC -XX:TieredStopAtLevel=1</argLine>
+          <argLine>${test.options}</argLine>
           <skipTests>${test.skipUnit}</skipTests>
           <forkCount>${test.forks}</forkCount>
           <trimStackTrace>false</trimStackTrace>
@@ -521,6 +523,7 @@
         <version>3.6.1</version>
         <configuration>
           <trimStackTrace>false</trimStackTrace>
+          <argLine>${test.options}</argLine>
           <classesDirectory>${project.build.outputDirectory}</classesDirectory>
           <groups>${test.tags}</groups>
           <systemPropertyVariables>

@@ -157,6 +157,8 @@ class InterruptedDemoIT {
                         List.of(
                                 Path.of(System.getProperty("java.home"), "bin", "java")
                                         .toString(),
+                                "-XX:+UseSerialGC",
+                                "-XX:TieredStopAtLevel=1",
                                 "-Djava.io.tmpdir=" + work.resolve("tmp"),
                                 "-Dlogback.configurationFile=" + Path.of("src/main/resources/logback.xml"),
                                 option),
@@ -178,7 +180,7 @@ class InterruptedDemoIT {
     private void interruptWhen(BooleanSupplier moment) throws IOException, InterruptedException {
         Awaitility.await()
                 .atMost(LIMIT)
-                .pollInterval(Duration.ofMillis(5))
+                .pollInterval(Duration.ofMillis(25))
                 .failFast("the demonstration ended before its time", () -> !demo().isAlive())
                 .until(moment::getAsBoolean);
         new ProcessBuilder("/bin/sh", "-c", "kill -s INT -- -" + demo().pid())

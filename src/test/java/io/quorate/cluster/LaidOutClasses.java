@@ -63,7 +63,12 @@ public final class LaidOutClasses {
         } catch (IOException e) {
             throw new UncheckedIOException("laying out classes in " + archive + ": " + e.getMessage(), e);
         }
-        return List.of("-XX:SharedArchiveFile=" + archive, "-Xshare:auto", "-Xlog:cds=off", "-cp", classPath);
+        return List.of(
+                "-XX:SharedArchiveFile=" + archive,
+                "-Xshare:auto",
+                "-Xlog:cds=off",
+                "-cp",
+                classPath + ":" + TARGET.resolve("quorate-demo.jar"));
     }
 
     private static void layOut(String classPath, Path archive) throws IOException {
