@@ -63,6 +63,7 @@
     <skipTests>false</skipTests>
     <!-- Server versions for tests annotated with @EachVersion. -->
     <quorate.versions>MYSQL_8_0</quorate.versions>
+    <quorate.fullMatrix>false</quorate.fullMatrix>
     <classes.folder>classes</classes.folder>
     <lint>all,-processing,-serial,-options,-classfile,-try</lint>
   </properties>
@@ -528,6 +529,7 @@
           <groups>${test.tags}</groups>
           <systemPropertyVariables>
             <quorate.versions>${quorate.versions}</quorate.versions>
+            <quorate.fullMatrix>${quorate.fullMatrix}</quorate.fullMatrix>
           </systemPropertyVariables>
         </configuration>
         <executions>
@@ -727,6 +729,7 @@
       <properties>
         <test.tags>any() | none()</test.tags>
         <quorate.versions>MYSQL_8_0,MYSQL_8_4,MYSQL_9,MARIADB_11_4</quorate.versions>
+        <quorate.fullMatrix>true</quorate.fullMatrix>
       </properties>
     </profile>
     <profile>

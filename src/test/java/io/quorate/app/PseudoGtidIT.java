@@ -24,6 +24,10 @@ class PseudoGtidIT {
         return List.of(ServerDistribution.MYSQL_8_0, ServerDistribution.MARIADB_11_4, ServerDistribution.MYSQL_5_7);
     }
 
+    static List<ServerDistribution> versionsOfProfile() {
+        return Boolean.getBoolean("quorate.fullMatrix") ? versions() : List.of(ServerDistribution.MYSQL_8_0);
+    }
+
     private static RelocationFixture marked(ServerDistribution distribution, String... options) {
         RelocationFixture fixture = RelocationFixture.byPosition(
                 distribution,
@@ -141,7 +145,7 @@ class PseudoGtidIT {
     }
 
     @ParameterizedTest
-    @MethodSource("versions")
+    @MethodSource("versionsOfProfile")
     void movesManyReplicas(ServerDistribution distribution) {
         try (RelocationFixture fixture = marked(distribution)) {
             JsonNode moved = fixture.does("relocate-replicas/%s/%s", "primary", "replica1");
@@ -159,7 +163,7 @@ class PseudoGtidIT {
     }
 
     @ParameterizedTest
-    @MethodSource("versions")
+    @MethodSource("versionsOfProfile")
     void aReplicaWithRowsOfItsOwnStaysWhereItIs(ServerDistribution distribution) {
         try (RelocationFixture fixture = marked(distribution)) {
             String open = distribution.isMariaDb() ? "SET GLOBAL read_only = 0" : "SET GLOBAL super_read_only = 0";
@@ -179,7 +183,7 @@ class PseudoGtidIT {
     }
 
     @ParameterizedTest
-    @MethodSource("versions")
+    @MethodSource("versionsOfProfile")
     void looksIntoLogs(ServerDistribution distribution) {
         try (RelocationFixture fixture = marked(distribution)) {
             await("a marker has another one before it")

@@ -1,5 +1,6 @@
 package io.quorate.journal;
 
+import org.junit.jupiter.api.Tag;
 import io.quorate.sandbox.ServerDistribution;
 import org.junit.jupiter.api.Nested;
 
@@ -14,6 +15,7 @@ class MysqlJournalIT {
     }
 
     @Nested
+    @Tag("long")
     class OnMySql57 extends MysqlContract {
         OnMySql57() {
             super(ServerDistribution.MYSQL_5_7);
@@ -21,6 +23,7 @@ class MysqlJournalIT {
     }
 
     @Nested
+    @Tag("long")
     class OnMySql9 extends MysqlContract {
         OnMySql9() {
             super(ServerDistribution.MYSQL_9);
@@ -28,6 +31,7 @@ class MysqlJournalIT {
     }
 
     @Nested
+    @Tag("long")
     class OnMariaDb1011 extends MysqlContract {
         OnMariaDb1011() {
             super(ServerDistribution.MARIADB_10_11);
