@@ -1,9 +1,5 @@
 /**
- * Puts the house together: the command line, the node's start and stop order, the demonstration.
- *
- * <p>Holds no rule of its own; nothing may import it.
- *
- * <p>Read {@link io.quorate.app.Main} first.
+ * The entry point. The sub-packages hold the commands and the wiring of a node, and no domain rule.
  */
 @NullMarked
 package io.quorate.app;

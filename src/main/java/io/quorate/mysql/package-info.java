@@ -1,8 +1,5 @@
 /**
- * Talking to the servers that are watched: the {@link io.quorate.mysql.ServerGateway} port, its JDBC implementation,
- * one dialect per flavour and version range, host name resolution.
- *
- * <p>Knows nothing of our own tables, of actors, or of what a reading means.
+ * The ports through which a node reaches monitored servers, and their values. The sub-packages implement them.
  *
  * <p>Read {@link io.quorate.mysql.ServerGateway} first.
  */

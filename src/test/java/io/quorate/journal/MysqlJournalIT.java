@@ -1,8 +1,8 @@
 package io.quorate.journal;
 
-import org.junit.jupiter.api.Tag;
 import io.quorate.sandbox.ServerDistribution;
 import org.junit.jupiter.api.Nested;
+import org.junit.jupiter.api.Tag;
 
 /** The journal on each server that this machine can start. */
 class MysqlJournalIT {

@@ -1,10 +1,7 @@
 /**
- * Carries plans out: stage by stage, the strands of a stage side by side, each changing step only while the plan's
- * author still may; and reports each step with its start, duration and outcome, and what a failure left behind.
+ * Runs an operation from request to report: idempotency, server locks, planning and dry runs.
  *
- * <p>Decides nothing: a failed strand means what the plan says it means. Blocking calls run on the executor it is given.
- *
- * <p>Read {@link io.quorate.operations.executor.PlanExecutor} first.
+ * <p>Read {@link io.quorate.operations.run.OperationWork} first.
  */
 @NullMarked
 package io.quorate.operations.run;
