@@ -12,6 +12,9 @@ public final class AkkaSettings {
     /** Name of the actor system on every node: it is part of the addresses. */
     public static final String SYSTEM = "quorate";
 
+    /** Prefix of the role that names a node's data center; Akka reserves {@code dc-}. */
+    public static final String ZONE_ROLE = "zone-";
+
     /** The largest command that is taken: with what comes around it, it must fit into one message. */
     static final int LARGEST_COMMAND_BYTES = 1536 * 1024;
 
@@ -37,8 +40,10 @@ public final class AkkaSettings {
         values.put("akka.remote.artery.bind.bind-timeout", "60 s");
         values.put("akka.remote.artery.advanced.maximum-frame-size", LARGEST_MESSAGE);
         values.put("akka.remote.artery.advanced.buffer-pool-size", KEPT_BUFFERS);
+        values.put("akka.actor.serializers.peer", "io.quorate.raft.actor.peer.PeerSerializer");
+        values.put("akka.actor.serialization-bindings.\"io.quorate.raft.actor.peer.PeerMessage\"", "peer");
         writeOnOneThread(settings, values);
-        settings.dataCenter().ifPresent(center -> values.put("akka.cluster.roles", List.of("zone-" + center)));
+        settings.dataCenter().ifPresent(center -> values.put("akka.cluster.roles", List.of(ZONE_ROLE + center)));
         settings.tls().ifPresent(tls -> {
             values.put("quorate.raft-tls.certificate", tls.certificate().toString());
             values.put("quorate.raft-tls.private-key", tls.privateKey().toString());

@@ -18,8 +18,8 @@ import org.slf4j.LoggerFactory;
 /**
  * Forms the Akka cluster after Raft has elected. Which node may begin it is an entry of the log, so that two nodes can
  * never do so at once. That node first asks the others whether the cluster is there already (it may have been restarted),
- * and only then begins it; the others join whoever is in. What the cluster knows is for people to look at; nothing decides
- * by it.
+ * and only then begins it; the others join whoever is in. Membership feeds node status and probe assignment;
+ * elections and votes do not depend on it.
  */
 final class ClusterFormation {
 

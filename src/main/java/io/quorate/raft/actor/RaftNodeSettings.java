@@ -33,7 +33,7 @@ import java.util.function.Consumer;
  * @param tls certificates for the connections between nodes; without them they are in the clear
  * @param version of this program, a label; empty when not known
  * @param hostname what the machine calls itself, a label; empty when not known
- * @param formCluster whether to form an Akka cluster, for information, once the group has a leader
+ * @param formCluster whether to form an Akka cluster once Raft has a leader, and to advertise {@link #PEER_PROTOCOL}
  * @param capabilities further labels, in which the state machine advertises what it supports
  */
 public record RaftNodeSettings(
@@ -75,6 +75,9 @@ public record RaftNodeSettings(
     public static final String DATA_CENTER = "dataCenter";
     public static final String VERSION = "version";
     public static final String HOSTNAME = "hostname";
+
+    /** Present if the node answers requests outside Raft, such as votes on failures. */
+    public static final String PEER_PROTOCOL = "peerProtocol";
 
     public RaftNodeSettings {
         nodes = nodes.stream().sorted().toList();
@@ -172,6 +175,9 @@ public record RaftNodeSettings(
         dataCenter.ifPresent(center -> labels.put(DATA_CENTER, center));
         version.ifPresent(text -> labels.put(VERSION, text));
         hostname.ifPresent(text -> labels.put(HOSTNAME, text));
+        if (formCluster) {
+            labels.put(PEER_PROTOCOL, "1");
+        }
         return labels;
     }
 

@@ -1,0 +1,27 @@
+package io.quorate.log.peer;
+
+import io.quorate.model.nodes.PeerNode;
+import java.time.Duration;
+import java.util.List;
+import java.util.concurrent.CompletionStage;
+
+/** Requests between nodes that are not logged, such as votes and probe results. Thread-safe; no method blocks. */
+public interface PeerChannel {
+
+    /** Answers the requests of one topic. Must not block. */
+    @FunctionalInterface
+    interface Handler {
+        CompletionStage<byte[]> answer(byte[] request);
+    }
+
+    /** This node's ID, as the log names it when it leads. */
+    String self();
+
+    /** All nodes, including this one and those that are down. */
+    List<PeerNode> nodes();
+
+    /** Sends a request at most once. Fails if no reply arrives in time. Requests and replies are smaller than 1 MiB. */
+    CompletionStage<byte[]> ask(String node, String topic, byte[] request, Duration timeout);
+
+    void serve(String topic, Handler handler);
+}

@@ -1,0 +1,89 @@
+package io.quorate.log.peer;
+
+import akka.actor.typed.ActorSystem;
+import akka.actor.typed.javadsl.ActorContext;
+import io.quorate.log.GroupStatus;
+import io.quorate.model.nodes.PeerNode;
+import io.quorate.raft.actor.RaftNodeSettings;
+import io.quorate.raft.actor.peer.AkkaMember;
+import io.quorate.raft.actor.peer.PeerMessenger;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.CompletionStage;
+import java.util.function.Supplier;
+import java.util.stream.Collectors;
+
+/**
+ * The channel of a Raft node. The Raft configuration decides who votes and where requests go, so neither waits for gossip.
+ * Akka Cluster adds membership, data-center roles and reachability.
+ */
+public final class RaftPeerChannel implements PeerChannel {
+
+    private final Supplier<GroupStatus> status;
+    private final String self;
+    private final PeerMessenger messenger;
+    private final ActorSystem<?> system;
+
+    /** Starts the receiving actor as a child of the guardian. */
+    public RaftPeerChannel(ActorContext<?> guardian, Supplier<GroupStatus> status) {
+        this.status = status;
+        this.self = status.get().self();
+        this.system = guardian.getSystem();
+        this.messenger = PeerMessenger.start(guardian, self, () -> directory(status.get()));
+    }
+
+    private static PeerMessenger.Directory directory(GroupStatus status) {
+        return new PeerMessenger.Directory(
+                status.groupId().orElse(""),
+                status.members().stream()
+                        .filter(member -> member.labels().containsKey(RaftNodeSettings.PEER_PROTOCOL))
+                        .collect(Collectors.toMap(GroupStatus.MemberStatus::id, GroupStatus.MemberStatus::address)));
+    }
+
+    @Override
+    public String self() {
+        return self;
+    }
+
+    @Override
+    public List<PeerNode> nodes() {
+        GroupStatus current = status.get();
+        Map<String, AkkaMember> gossip = AkkaMember.byAddress(system);
+        long lastIndex = current.members().stream()
+                .flatMap(member -> member.matchIndex().stream())
+                .reduce(current.lastIndex(), Math::max);
+        return current.members().stream()
+                .map(member -> describe(member, Optional.ofNullable(gossip.get(member.address())), lastIndex))
+                .toList();
+    }
+
+    private PeerNode describe(GroupStatus.MemberStatus member, Optional<AkkaMember> gossip, long lastIndex) {
+        Map<String, String> labels = member.labels();
+        // A member that has never started has no version label, and is not assumed to be old.
+        boolean isLegacy = !member.id().equals(self)
+                && labels.containsKey(RaftNodeSettings.VERSION)
+                && !labels.containsKey(RaftNodeSettings.PEER_PROTOCOL);
+        return new PeerNode(
+                member.id(),
+                gossip.flatMap(AkkaMember::dataCenter)
+                        .or(() -> Optional.ofNullable(labels.get(RaftNodeSettings.DATA_CENTER))),
+                member.voter(),
+                member.active(),
+                isLegacy,
+                gossip.map(AkkaMember::status),
+                gossip.flatMap(AkkaMember::reachable),
+                member.matchIndex().map(match -> lastIndex - match));
+    }
+
+    @Override
+    public CompletionStage<byte[]> ask(String node, String topic, byte[] request, Duration timeout) {
+        return messenger.ask(node, topic, request, timeout);
+    }
+
+    @Override
+    public void serve(String topic, PeerChannel.Handler handler) {
+        messenger.serve(topic, handler::answer);
+    }
+}

@@ -1,0 +1,66 @@
+package io.quorate.model.nodes;
+
+import io.quorate.model.InstanceKey;
+import java.time.Instant;
+import java.util.List;
+import java.util.stream.Collectors;
+
+/**
+ * The votes of all nodes on a server that the leader cannot reach.
+ *
+ * @param since when the leader's first failed attempt began, by the leader's clock
+ * @param isOverdue whether the verdict has been open for longer than {@code FailureAgreementTimeoutSeconds}
+ */
+public record Tally(InstanceKey server, Instant since, List<Vote> votes, boolean isOverdue) {
+
+    /** Only a confirmed failure is recovered automatically. */
+    public enum Verdict {
+        CONFIRMED,
+        REFUTED,
+        OPEN
+    }
+
+    public Tally {
+        votes = List.copyOf(votes);
+    }
+
+    public int voters() {
+        return (int) votes.stream().filter(Vote::counts).count();
+    }
+
+    /** A majority of all voters, including those that are down. */
+    public int needed() {
+        return voters() / 2 + 1;
+    }
+
+    public int count(Vote.State state) {
+        return (int) votes.stream()
+                .filter(vote -> vote.counts() && vote.state() == state)
+                .count();
+    }
+
+    public Verdict verdict() {
+        if (count(Vote.State.FAILED) >= needed() || isConfirmedDuringUpgrade()) {
+            return Verdict.CONFIRMED;
+        }
+        return count(Vote.State.REACHED) > Math.max(0, voters() - needed()) ? Verdict.REFUTED : Verdict.OPEN;
+    }
+
+    /** Nodes that cannot vote side with the others if those are unanimous, so a rolling upgrade keeps failover working. */
+    private boolean isConfirmedDuringUpgrade() {
+        return count(Vote.State.FAILED) > 0
+                && count(Vote.State.REACHED) + count(Vote.State.PENDING) == 0
+                && count(Vote.State.FAILED) + count(Vote.State.UNSUPPORTED) >= needed();
+    }
+
+    /** One line, which changes only when a vote does. */
+    public String describe() {
+        String result = switch (verdict()) {
+            case CONFIRMED -> "failure confirmed by vote";
+            case REFUTED -> "failure refuted by vote";
+            case OPEN -> isOverdue ? "NoAgreement" : "vote in progress";
+        };
+        return result + ": " + count(Vote.State.FAILED) + " of " + voters() + " nodes cannot reach " + server + ", "
+                + needed() + " needed (" + votes.stream().map(Vote::describe).collect(Collectors.joining("; ")) + ")";
+    }
+}

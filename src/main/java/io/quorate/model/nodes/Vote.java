@@ -1,0 +1,36 @@
+package io.quorate.model.nodes;
+
+import java.util.Optional;
+
+/**
+ * Whether one node reaches a suspected server.
+ *
+ * @param counts false for a Raft learner
+ * @param detail the node's error, or why it has no vote; may be empty
+ */
+public record Vote(String node, Optional<String> dataCenter, boolean counts, State state, String detail) {
+
+    /** The result of the node's latest attempt. */
+    public enum State {
+        FAILED("cannot reach it"),
+        REACHED("reaches it"),
+        PENDING("has not voted yet"),
+        UNKNOWN("has no vote"),
+        /** The node is active, but its version cannot vote. */
+        UNSUPPORTED("cannot vote until it is upgraded");
+
+        private final String words;
+
+        State(String words) {
+            this.words = words;
+        }
+    }
+
+    public static Vote of(PeerNode node, State state, String detail) {
+        return new Vote(node.id(), node.dataCenter(), node.isVoter(), state, detail);
+    }
+
+    public String describe() {
+        return node + dataCenter.map(name -> " in " + name).orElse("") + (counts ? " " : " (learner) ") + state.words;
+    }
+}

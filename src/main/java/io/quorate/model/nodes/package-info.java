@@ -1,0 +1,10 @@
+/**
+ * Values that describe the Quorate nodes themselves: their status, their votes on a failure, and the division of probes.
+ * Pure, and never stored.
+ *
+ * <p>Read {@link io.quorate.model.nodes.Tally} and {@link io.quorate.model.nodes.ProbePlan} first.
+ */
+@NullMarked
+package io.quorate.model.nodes;
+
+import org.jspecify.annotations.NullMarked;
