@@ -74,6 +74,11 @@ public record StallPolicy(Case kind, Duration delay) {
                 .map(since -> since.plus(policy.delay()));
     }
 
+    /** Whether semi-sync lets the primary acknowledge a commit only after one of these replicas has received it. */
+    public static boolean needsOneOf(Topology topology, InstanceKey primary, Predicate<Member> replicas) {
+        return classify(topology, primary, replicas) == Case.CANNOT_ACKNOWLEDGE;
+    }
+
     static boolean isSilent(Observation seen) {
         return seen.failure()
                 .filter(failure -> failure.kind() == ProbeFailure.Kind.TIMEOUT)

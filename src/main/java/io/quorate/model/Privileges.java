@@ -11,12 +11,11 @@ import java.util.regex.Pattern;
 
 /**
  * What the nodes' account needs on a server to promote it or to give it another source. A privilege that was split in later
- * versions may be there under either name; where a role is granted nothing is said, since its privileges are not listed.
+ * versions may be there under either name. {@code SHOW GRANTS} includes the privileges of the session's active roles.
  */
 public final class Privileges {
 
     private static final Pattern GLOBAL = Pattern.compile("^GRANT (.+?) ON \\*\\.\\* TO ", Pattern.CASE_INSENSITIVE);
-    private static final Pattern ROLE = Pattern.compile("^GRANT [^ ]+(, ?[^ ]+)* TO ", Pattern.CASE_INSENSITIVE);
 
     /** To empty the settings of a link. */
     private static final List<String> RESETTING = List.of("RELOAD");
@@ -43,8 +42,6 @@ public final class Privileges {
                 Arrays.stream(global.group(1).split(","))
                         .map(name -> name.strip().toUpperCase(Locale.ROOT))
                         .forEach(held::add);
-            } else if (ROLE.matcher(grant).find()) {
-                return List.of();
             }
         }
         List<String> missing = new ArrayList<>();

@@ -10,6 +10,8 @@ import java.util.Optional;
  * gateway's other calls, and end within its time-out.
  */
 public interface ChannelSettings {
+    /** The temporary channel of {@link ServerGateway#tryConnecting}. Probes leave it out. */
+    String TRIAL_CHANNEL = "quorate_trial";
 
     /**
      * Makes the channel execute everything that much later than its source did. The SQL thread must be stopped (MariaDB:

@@ -9,6 +9,7 @@ import io.quorate.model.gtid.GtidSet;
 import io.quorate.mysql.sql.ServerException;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 
 /**
@@ -83,6 +84,24 @@ public interface ServerGateway extends AutoCloseable {
 
     /** Restores {@code replica_net_timeout} if an interrupted call on this gateway left it lowered. */
     default void restoreNetTimeout() throws ServerException {}
+
+    /** Sets {@code replica_net_timeout} to the original value if it still has the lowered one. Both are in seconds. */
+    void restoreNetTimeout(long lowered, long original) throws ServerException;
+
+    /**
+     * Logs in to another server through a temporary channel that receives nothing, and removes the channel.
+     *
+     * @return why this server could not replicate from there; empty if it could
+     */
+    Optional<String> tryConnecting(
+            InstanceKey source, ReplicationCredentials credentials, Map<ChannelOption, String> options)
+            throws ServerException;
+
+    /** The current {@code replica_net_timeout} in seconds. */
+    long netTimeout() throws ServerException;
+
+    /** The age of the channel's I/O error by the server's own clock; empty unless the server dates it precisely. */
+    Optional<Duration> ioErrorAge(String channel) throws ServerException;
 
     /**
      * Waits until all that the channel's relay logs hold has been executed (the SQL thread must run).

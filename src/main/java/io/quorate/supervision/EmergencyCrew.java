@@ -64,6 +64,12 @@ final class EmergencyCrew {
     List<ForcedReconnect> act(
             List<Diagnosis> diagnoses, List<EmergencyAction> waiting, Topology topology, Instant now) {
         List<ForcedReconnect> started = new ArrayList<>();
+        if (environment.recovery().log().leadership().isLeader()) {
+            topology.members().stream()
+                    .filter(replica -> isLeftInterrupted(replica, now))
+                    .forEach(replica ->
+                            finishInherited(replica.key(), replica.instance().flatMap(Instance::channel), now));
+        }
         for (EmergencyAction action : waiting) {
             boolean isPrimary =
                     topology.heads().stream().anyMatch(head -> head.key().equals(action.about()));
@@ -85,6 +91,31 @@ final class EmergencyCrew {
             environment.fleet().tell(new Fleet.ProbeNow(readings));
         }
         return started;
+    }
+
+    /** The topology's tags can be older than the replicated state. */
+    private boolean isLeftInterrupted(Member replica, Instant now) {
+        return replica.annotations().tags().containsKey(ReconnectIntent.TAG)
+                && !open.containsKey(replica.key())
+                && replica.isLastCheckValid()
+                && !replica.annotations().isInMaintenanceAt(now)
+                && ReconnectIntent.of(environment.recovery().log(), replica.key())
+                        .isPresent();
+    }
+
+    /** Schedules the rest of a reconnect that another process began. A promoted server keeps the tag until it replicates. */
+    private void finishInherited(InstanceKey key, Optional<ReplicationChannel> link, Instant now) {
+        link.ifPresent(channel -> {
+            open.put(
+                    key,
+                    new ReplicaReconnect(
+                            environment.recovery().gateways(),
+                            environment.recovery().log(),
+                            key,
+                            channel,
+                            () -> permission(channel.source())));
+            due.put(key, now);
+        });
     }
 
     private List<InstanceKey> select(EmergencyAction action, Instant now) {
@@ -141,6 +172,7 @@ final class EmergencyCrew {
                 LOG.info("Making {} reconnect to its source: {}", key, action.why());
                 ReplicaReconnect reconnect = new ReplicaReconnect(
                         environment.recovery().gateways(),
+                        environment.recovery().log(),
                         key,
                         channel.get(),
                         () -> permission(channel.get().source()));

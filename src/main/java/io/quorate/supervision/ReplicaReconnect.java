@@ -1,6 +1,7 @@
 package io.quorate.supervision;
 
 import io.quorate.analysis.ForcedReconnect;
+import io.quorate.log.ReplicatedLog;
 import io.quorate.model.InstanceKey;
 import io.quorate.model.ReplicationChannel;
 import io.quorate.model.ThreadState;
@@ -47,11 +48,17 @@ final class ReplicaReconnect {
     private final ServerGateway replica;
     private final ReplicationChannel channel;
     private final Supplier<Permission> permission;
+    private final ReplicatedLog log;
     private volatile boolean isUnfinished;
 
     ReplicaReconnect(
-            ServerGateways gateways, InstanceKey replica, ReplicationChannel channel, Supplier<Permission> permission) {
+            ServerGateways gateways,
+            ReplicatedLog log,
+            InstanceKey replica,
+            ReplicationChannel channel,
+            Supplier<Permission> permission) {
         this.gateways = gateways;
+        this.log = log;
         this.replica = gateways.forOperations(replica);
         this.channel = channel;
         this.permission = permission;
@@ -68,7 +75,11 @@ final class ReplicaReconnect {
 
     ForcedReconnect.Result run() {
         try (replica) {
-            return attempt();
+            ForcedReconnect.Result result = attempt();
+            if (!isUnfinished && storedIntent().isPresent()) {
+                ReconnectIntent.clear(log, replica.key());
+            }
+            return result;
         } catch (ServerException e) {
             LOG.warn("Forced reconnect of {} to {} failed: {}", replica.key(), source(), e.getMessage());
             return ForcedReconnect.Result.INCONCLUSIVE;
@@ -78,11 +89,26 @@ final class ReplicaReconnect {
     private ForcedReconnect.Result attempt() throws ServerException {
         replica.restoreNetTimeout();
         Optional<ReplicationChannel> before = readChannel();
+        Optional<ReconnectIntent> interrupted = storedIntent();
+        if (interrupted.isPresent() && !isUnfinished) {
+            replica.restoreNetTimeout(
+                    CONNECT_LIMIT.toSeconds(), interrupted.get().netTimeout());
+            isUnfinished = interrupted.get().source().equals(source())
+                    && before.filter(now -> now.ioThread() == ThreadState.STOPPED
+                                    && now.sqlThread().isRunning())
+                            .isPresent();
+            if (!isUnfinished) {
+                return ForcedReconnect.Result.INCONCLUSIVE;
+            }
+        }
         if (before.isEmpty() || permission.get() == Permission.NEVER) {
             isUnfinished = false;
             return ForcedReconnect.Result.INCONCLUSIVE;
         }
         if (permission.get() != Permission.GRANTED || (!isUnfinished && mustBeLeftAlone(before.get()))) {
+            return ForcedReconnect.Result.INCONCLUSIVE;
+        }
+        if (!isUnfinished && !new ReconnectIntent(source(), replica.netTimeout()).store(log, replica.key())) {
             return ForcedReconnect.Result.INCONCLUSIVE;
         }
         stop();
@@ -124,5 +150,9 @@ final class ReplicaReconnect {
         return replica.readStatus()
                 .channel(channel.name())
                 .filter(now -> now.source().equals(source()));
+    }
+
+    private Optional<ReconnectIntent> storedIntent() {
+        return ReconnectIntent.of(log, replica.key());
     }
 }

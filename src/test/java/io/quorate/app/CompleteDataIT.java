@@ -73,13 +73,17 @@ class CompleteDataIT {
             fixture.load().stop();
             SandboxTopology.awaitCaughtUp(filtered, fixture.primary(), SOON);
 
-            failOverTo(fixture, complete);
+            fixture.primary().kill();
 
+            assertThat(fixture.awaitRecovery().successor()).contains(complete.key());
             GtidSet left = Inspection.of(filtered)
                     .executed()
                     .subtract(Inspection.of(complete).executed());
             RecoveryRecord.Result result = fixture.awaitRecovery().result().orElseThrow();
             assertThat(left.isEmpty()).isFalse();
+            assertThat(result.isSuccessful()).isFalse();
+            assertThat(filtered.replication().source())
+                    .contains(fixture.primary().key());
             assertThat(result.lostReplicas()).contains(filtered.key());
             assertThat(result.errors()).anySatisfy(error -> assertThat(error).contains(left.toLine()));
         }

@@ -114,6 +114,10 @@ class ConstraintIT {
                 ServerDistribution.MYSQL_8_0,
                 builder -> builder.replica(ReplicaSpec.named("silent").with("log-replica-updates=OFF"))
                         .replica(ReplicaSpec.named("telling")))) {
+            // A last row that only the other replica received would make the recovery unsuccessful.
+            fixture.awaitRows(1);
+            fixture.load().stop();
+            SandboxTopology.awaitCaughtUp(fixture.server("telling"), fixture.primary(), Duration.ofSeconds(60));
             onlyThisOneIsPromoted(fixture, "telling");
         }
     }

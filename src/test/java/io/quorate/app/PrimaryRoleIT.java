@@ -9,9 +9,13 @@ import io.quorate.model.PromotionRule;
 import io.quorate.sandbox.SandboxServer;
 import io.quorate.sandbox.SandboxTopology;
 import io.quorate.sandbox.ServerDistribution;
+import java.nio.file.Path;
 import java.time.Duration;
+import java.util.List;
 import java.util.Map;
+import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 
 /** Channel options, credentials, semi-sync and scheduled events move with the primary role. */
 class PrimaryRoleIT {
@@ -106,11 +110,16 @@ class PrimaryRoleIT {
     }
 
     @Test
-    void unusableCredentialsAreRefusedFirstAndABrokenServerIsAnError() {
+    void unusableCredentialsAreRefusedFirstAndABrokenServerIsAnError(@TempDir Path folder) {
+        HookGate gate = new HookGate(folder);
         try (FailoverFixture fixture = idle(
                 ServerDistribution.MYSQL_8_0,
                 1,
-                Map.of("ReplicationCredentialsQuery", "SELECT 'repl', secret FROM meta.account"))) {
+                Map.of(
+                        "ReplicationCredentialsQuery",
+                        "SELECT 'repl', secret FROM meta.account",
+                        "PreGracefulTakeoverProcesses",
+                        List.of(gate.command())))) {
             SandboxServer old = fixture.primary();
             SandboxServer next = fixture.server("replica1");
             assertThat(takeOver(fixture).path("Code").asText())
@@ -130,7 +139,21 @@ class PrimaryRoleIT {
 
             old.execute("UPDATE meta.account SET secret = 'wrong'");
             SandboxTopology.awaitCaughtUp(next, old, SOON);
-            JsonNode answer = takeOver(fixture);
+            assertThat(takeOver(fixture).toString())
+                    .as("the trial connection fails")
+                    .contains("ERROR", "1045");
+            fixture.assertNothingWasDone();
+
+            old.execute("UPDATE meta.account SET secret = 'repl'");
+            CompletableFuture<JsonNode> takeover = CompletableFuture.supplyAsync(() -> {
+                SandboxTopology.awaitCaughtUp(next, old, SOON);
+                return takeOver(fixture);
+            });
+            gate.awaitBegun();
+            old.execute("UPDATE meta.account SET secret = 'changed after pre-flight'");
+            SandboxTopology.awaitCaughtUp(next, old, SOON);
+            gate.open();
+            JsonNode answer = takeover.join();
 
             assertThat(answer.path("Code").asText()).isEqualTo("ERROR");
             assertThat(answer.path("Details").path("SuccessorKey").path("Port").asInt())

@@ -24,7 +24,8 @@ class PrivilegesTest {
             version=8.0.31         | GRANT RELOAD, PROCESS ON *.* TO `q`@`%`;GRANT REPLICATION_SLAVE_ADMIN,SYSTEM_USER,SYSTEM_VARIABLES_ADMIN ON *.* TO `q`@`%` | ""
             version=8.0.12         | GRANT PROCESS ON *.* TO `q`@`%`;GRANT REPLICATION_SLAVE_ADMIN ON *.* TO `q`@`%` | RELOAD, SYSTEM_VARIABLES_ADMIN
             version=8.0.31         | GRANT USAGE ON *.* TO `q`@`%`;GRANT SUPER, RELOAD ON `x`.* TO `q`@`%` | RELOAD, REPLICATION_SLAVE_ADMIN, SYSTEM_VARIABLES_ADMIN, SYSTEM_USER
-            version=8.0.31         | GRANT USAGE ON *.* TO `q`@`%`;GRANT `operator`@`%` TO `q`@`%`    | ""
+            version=8.0.31         | GRANT USAGE ON *.* TO `q`@`%`;GRANT `operator`@`%` TO `q`@`%`    | RELOAD, REPLICATION_SLAVE_ADMIN, SYSTEM_VARIABLES_ADMIN, SYSTEM_USER
+            mariadb version=11.4.5 | GRANT `ops` TO `q`@`%`;GRANT RELOAD, REPLICATION SLAVE ADMIN ON *.* TO `ops` | READ_ONLY ADMIN
             version=5.7.22         | GRANT PROCESS ON *.* TO 'q'@'%'                                  | RELOAD, SUPER
             mariadb version=11.4.5 | GRANT RELOAD, REPLICATION SLAVE ADMIN ON *.* TO `q`@`%`          | READ_ONLY ADMIN
             mariadb version=10.6.9 | GRANT RELOAD, SUPER ON *.* TO `q`@`%`                            | ""

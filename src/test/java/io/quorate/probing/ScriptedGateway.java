@@ -15,9 +15,11 @@ import io.quorate.model.SemiSyncSettings;
 import io.quorate.model.ServerVersion;
 import io.quorate.model.gtid.GtidSet;
 import io.quorate.mysql.BinaryLogs;
+import io.quorate.mysql.ChannelOption;
 import io.quorate.mysql.ChannelSettings;
 import io.quorate.mysql.Clients;
 import io.quorate.mysql.Cloning;
+import io.quorate.mysql.ReplicationCredentials;
 import io.quorate.mysql.ReplicationStatus;
 import io.quorate.mysql.ReplicationThreads;
 import io.quorate.mysql.ServerGateway;
@@ -26,6 +28,7 @@ import io.quorate.mysql.TransactionHistory;
 import io.quorate.mysql.sql.ServerException;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.TreeSet;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -119,6 +122,27 @@ final class ScriptedGateway implements ServerGateway {
 
     @Override
     public void startReplication(String channel, ReplicationThreads threads) {
+        throw new UnsupportedOperationException();
+    }
+
+    @Override
+    public void restoreNetTimeout(long lowered, long original) {
+        throw new UnsupportedOperationException();
+    }
+
+    @Override
+    public Optional<String> tryConnecting(
+            InstanceKey source, ReplicationCredentials credentials, Map<ChannelOption, String> options) {
+        throw new UnsupportedOperationException();
+    }
+
+    @Override
+    public long netTimeout() {
+        throw new UnsupportedOperationException();
+    }
+
+    @Override
+    public Optional<Duration> ioErrorAge(String channel) {
         throw new UnsupportedOperationException();
     }
 

@@ -1,9 +1,11 @@
 package io.quorate.story;
 
+import io.quorate.model.gtid.GtidSet;
 import io.quorate.sandbox.RollCall;
 import io.quorate.sandbox.SandboxException;
 import io.quorate.sandbox.SandboxServer;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
@@ -20,6 +22,7 @@ final class BackupWatch implements AutoCloseable {
     private final Scene scene;
     private final RoundSetup setup;
     private final int acknowledgements;
+    private volatile boolean hasEndedEarly;
 
     BackupWatch(Scene scene, RoundSetup setup, int acknowledgements) {
         this.scene = scene;
@@ -40,15 +43,21 @@ final class BackupWatch implements AutoCloseable {
                 .filter(server -> server != locked && !setup.isFiltered(server))
                 .toList();
         try {
+            // Read first: a transaction that arrives between the two reads must not look exclusive to it.
+            GtidSet held = RollCall.of(List.of(locked)).received().subtract(setup.errant());
             if (free.size() - 1 < acknowledgements
-                    || !RollCall.of(free)
-                            .received()
-                            .contains(RollCall.of(List.of(locked)).received().subtract(setup.errant()))) {
+                    || !RollCall.of(free).received().contains(held)) {
+                hasEndedEarly = true;
                 setup.endBackup();
             }
         } catch (SandboxException struckMeanwhile) {
             // The next run leaves that server out.
         }
+    }
+
+    /** Whether the server lost the lock that readiness saw, and so became a candidate. */
+    boolean unlocked(SandboxServer server) {
+        return hasEndedEarly && setup.locked().equals(Optional.of(server));
     }
 
     @Override

@@ -100,9 +100,11 @@ final class SoakRound {
     private Round injectAndCheck(Prediction prediction) {
         long began = System.nanoTime();
         SandboxServer primary;
+        boolean wasUnlocked;
         try (BackupWatch backup = new BackupWatch(scene, setup, plan.acknowledgements())) {
             plan.fault().strike(scene, new Random(plan.faultSeed()));
             primary = plan.ending() == Fault.Ending.SUCCESSOR ? awaitSuccessor(began) : watchPrimary(began);
+            wasUnlocked = backup.unlocked(primary);
         }
         if (primary == old) {
             reconnectAfterRestart();
@@ -111,7 +113,7 @@ final class SoakRound {
             primaries.addAll(scene.struck());
         }
         primaries.add(primary);
-        boolean isPredictable = primary != old && scene.struck().size() == 1;
+        boolean isPredictable = primary != old && scene.struck().size() == 1 && !wasUnlocked;
         List<SandboxServer> replicas = awaitReplicas(primary, prediction);
         Scene.await("all recoveries end", this::areRecoveriesOver);
         DataChecks.requireEqualTables(
@@ -301,7 +303,7 @@ final class SoakRound {
                 .orElse(0);
     }
 
-    /** Only a failed server may have been recovered, and only once with success. */
+    /** Only a failed server may have been recovered, and replaced only once. */
     private void checkRecoveries(Set<SandboxServer> struck) {
         List<JsonNode> since = scene.watchers().recoveries().stream()
                 .filter(recovery -> recovery.path("id").asLong() > earlierRecovery)
@@ -313,7 +315,7 @@ final class SoakRound {
                 .collect(Collectors.joining(", "));
         require(needless.isEmpty(), "healthy servers were recovered: " + needless);
         long replaced = since.stream()
-                .filter(recovery -> recovery.path("isSuccessful").asBoolean()
+                .filter(recovery -> !recovery.path("successor").asText("").isEmpty()
                         && recovery.path("failed").asText().equals(old.key().toString()))
                 .count();
         require(replaced <= 1, old + " was replaced " + replaced + " times");

@@ -11,6 +11,8 @@ import io.quorate.model.Topologies;
 import io.quorate.model.Topology;
 import io.quorate.operations.run.FakeServer;
 import io.quorate.operations.run.FakeServers;
+import io.quorate.readmodel.FakeLog;
+import io.quorate.statemachine.NoteChange;
 import io.quorate.supervision.ReplicaReconnect.Permission;
 import org.junit.jupiter.api.Test;
 
@@ -22,14 +24,42 @@ class ReplicaReconnectTest {
     private final FakeServers servers = FakeServers.of(topology);
     private final FakeServer replica = servers.server("db2");
     private Permission permission = Permission.GRANTED;
-    private final ReplicaReconnect reconnect = new ReplicaReconnect(
-            servers,
-            DB2,
-            topology.member(DB2)
-                    .flatMap(Member::instance)
-                    .flatMap(Instance::channel)
-                    .orElseThrow(),
-            () -> permission);
+    private final FakeLog log = new FakeLog();
+    private final ReplicaReconnect reconnect = newReconnect();
+
+    private ReplicaReconnect newReconnect() {
+        return new ReplicaReconnect(
+                servers,
+                log,
+                DB2,
+                topology.member(DB2)
+                        .flatMap(Member::instance)
+                        .flatMap(Instance::channel)
+                        .orElseThrow(),
+                () -> permission);
+    }
+
+    @Test
+    void anotherProcessFinishesAnInterruptedReconnect() {
+        replica.failOn("start", ProbeFailure.Kind.TIMEOUT);
+        reconnect.run();
+        replica.mend("start");
+
+        newReconnect().run();
+
+        assertThat(replica.isIoRunning()).isTrue();
+        assertThat(replica.calls()).contains("restoreNetTimeout 47");
+        assertThat(ReconnectIntent.of(log, DB2)).isEmpty();
+    }
+
+    @Test
+    void nothingIsStoppedUnlessTheIntentIsCommitted() {
+        log.loseNext(NoteChange.PutTag.class);
+
+        reconnect.run();
+
+        assertThat(replica.calls()).doesNotContain("stop IO");
+    }
 
     @Test
     void aThreadThatAnOperatorStoppedStaysStopped() {

@@ -79,7 +79,7 @@ final class ConnectLimit {
         }
     }
 
-    private void undo(Session session, Lowered change) throws SQLException {
+    void undo(Session session, Lowered change) throws SQLException {
         String current = "@@global." + NAME;
         assignOrRemember(
                 session,
@@ -122,7 +122,7 @@ final class ConnectLimit {
         return "SET GLOBAL " + NAME + " = " + value;
     }
 
-    private static long seconds(Session session) throws SQLException {
+    static long seconds(Session session) throws SQLException {
         return Row.firstOf(session.ask("SELECT @@global." + NAME))
                 .map(Long::valueOf)
                 .orElse(0L);

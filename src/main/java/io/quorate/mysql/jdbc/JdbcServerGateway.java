@@ -3,15 +3,18 @@ package io.quorate.mysql.jdbc;
 import io.quorate.model.BinlogCoordinates;
 import io.quorate.model.Instance;
 import io.quorate.model.InstanceKey;
+import io.quorate.model.Privileges;
 import io.quorate.model.ScheduledEvents;
 import io.quorate.model.SemiSyncSettings;
 import io.quorate.model.gtid.GtidSet;
 import io.quorate.mysql.Accounts;
 import io.quorate.mysql.BinaryLogs;
+import io.quorate.mysql.ChannelOption;
 import io.quorate.mysql.ChannelSettings;
 import io.quorate.mysql.Clients;
 import io.quorate.mysql.Cloning;
 import io.quorate.mysql.Question;
+import io.quorate.mysql.ReplicationCredentials;
 import io.quorate.mysql.ReplicationStatus;
 import io.quorate.mysql.ReplicationThreads;
 import io.quorate.mysql.ServerGateway;
@@ -35,6 +38,7 @@ import io.quorate.mysql.sql.Session;
 import java.sql.SQLException;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 
 /** The port over MySQL Connector/J, for all flavours. */
@@ -108,12 +112,19 @@ final class JdbcServerGateway implements ServerGateway {
 
     @Override
     public Instance probe() throws ServerException {
-        return switchboard.call(callLimit, new Use<Instance>(this::probe) {
+        Instance seen = switchboard.call(callLimit, new Use<Instance>(this::probe) {
             @Override
             public boolean isPartial() {
                 return script.isTold();
             }
         });
+        if (script.hasRoles()
+                && seen.hindrances().missingPrivileges().stream()
+                        .anyMatch(privilege -> Privileges.isIndispensable(privilege, true))) {
+            // Default roles are activated at login, so only a new connection sees that the gap was closed.
+            switchboard.close();
+        }
+        return seen;
     }
 
     private Instance probe(ServerConnection line, Deadline deadline) throws SQLException, ServerException {
@@ -185,6 +196,32 @@ final class JdbcServerGateway implements ServerGateway {
                 return true;
             });
         }
+    }
+
+    @Override
+    public void restoreNetTimeout(long lowered, long original) throws ServerException {
+        call(callLimit, line -> {
+            connectLimit.undo(line, new ConnectLimit.Lowered(original, lowered));
+            return true;
+        });
+    }
+
+    @Override
+    public Optional<String> tryConnecting(
+            InstanceKey source, ReplicationCredentials credentials, Map<ChannelOption, String> options)
+            throws ServerException {
+        return new TrialChannel(this, new WithinLimit(), operations, connectLimit)
+                .connect(source, credentials, options);
+    }
+
+    @Override
+    public long netTimeout() throws ServerException {
+        return call(callLimit, ConnectLimit::seconds);
+    }
+
+    @Override
+    public Optional<Duration> ioErrorAge(String channel) throws ServerException {
+        return call(callLimit, line -> IoErrorAge.read(line, operations.version(line), channel));
     }
 
     @Override

@@ -24,6 +24,11 @@ import java.util.Optional;
 final class Reconnection {
 
     private static final String SHORT_WAIT = "SELECT SLEEP(0.05)";
+
+    /** A nearby source accepts or refuses a connection within milliseconds. */
+    private static final String QUICK_WAIT = "SELECT SLEEP(0.003)";
+
+    private static final int QUICK_POLLS = 8;
     private static final Duration MARGIN = Duration.ofMillis(500);
 
     /** A thread that was started knows its limit by then. */
@@ -95,7 +100,7 @@ final class Reconnection {
     }
 
     private boolean awaitOutcome(ServerConnection line, Deadline end) throws SQLException {
-        while (true) {
+        for (int polls = 0; ; polls++) {
             Optional<ReplicationChannel> now = status.read(line).channel(channel);
             if (now.isEmpty() || now.get().ioThread().isRunning()) {
                 return now.isPresent();
@@ -103,7 +108,7 @@ final class Reconnection {
             if (now.get().ioError().isPresent() || end.isOver()) {
                 return false;
             }
-            line.ask(SHORT_WAIT);
+            line.ask(polls < QUICK_POLLS ? QUICK_WAIT : SHORT_WAIT);
         }
     }
 }

@@ -9,6 +9,7 @@ import io.quorate.model.ReplicationError;
 import io.quorate.model.ReplicationLag;
 import io.quorate.model.ThreadState;
 import io.quorate.model.gtid.GtidSet;
+import io.quorate.mysql.ChannelSettings;
 import io.quorate.mysql.resolve.PeerNames;
 import io.quorate.mysql.sql.Row;
 import java.time.Duration;
@@ -46,6 +47,8 @@ final class ChannelReader {
     /** All channels, the default one first, the others by name. */
     List<ReplicationChannel> read(List<Row> rows) {
         return rows.stream()
+                .filter(row ->
+                        !row.textOrEmpty("channel_name", "connection_name").equals(ChannelSettings.TRIAL_CHANNEL))
                 .map(this::read)
                 .sorted(Comparator.comparing(ReplicationChannel::name))
                 .toList();

@@ -49,6 +49,7 @@ public final class ProbeScript {
     private boolean isTold;
     private boolean hasBacklog;
     private boolean isReplica;
+    private volatile boolean hasRoles;
     private boolean refusesClients;
     private OptionalLong refusals = OptionalLong.empty();
 
@@ -117,6 +118,11 @@ public final class ProbeScript {
         return isTold;
     }
 
+    /** Whether the last probe saw a role granted to the account. */
+    public boolean hasRoles() {
+        return hasRoles;
+    }
+
     /** A probe's answers. */
     public ProbeRows run(Session session) throws SQLException {
         isTold = false;
@@ -148,6 +154,9 @@ public final class ProbeScript {
             keepSeldom(current, answers);
         }
         seldomAnswers.forEach(answers::putIfAbsent);
+        hasRoles = answers.getOrDefault(ProbeQuery.GRANTS, List.of()).stream()
+                .flatMap(row -> row.first().stream())
+                .anyMatch(grant -> grant.startsWith("GRANT ") && !grant.contains(" ON "));
         isReplica = !answers.getOrDefault(ProbeQuery.CHANNELS, List.of()).isEmpty();
         hasBacklog =
                 answers.getOrDefault(ProbeQuery.CHANNELS, List.of()).stream().anyMatch(ProbeScript::hasBacklog);

@@ -66,7 +66,7 @@ final class StepCalls implements Step.Cases<StepCalls.Call> {
     @Override
     public Call start(Step.StartReplication step) {
         return statement(() -> {
-            if (step.isWary()) {
+            if (step.isWary() && !sourceAnswers(step.channel())) {
                 line.startReplicationWarily(step.channel());
             } else {
                 line.startReplication(step.channel(), threads(step.threads()));
@@ -298,5 +298,18 @@ final class StepCalls implements Step.Cases<StepCalls.Call> {
             case IO -> ReplicationThreads.IO;
             case SQL -> ReplicationThreads.SQL;
         };
+    }
+
+    /** An I/O thread keeps a lowered timeout for its reads, so only a source that may hang justifies one. */
+    private boolean sourceAnswers(String channel) throws ServerException {
+        Optional<ReplicationChannel> link = line.readStatus().channel(channel);
+        try {
+            if (link.isPresent()) {
+                lines.to(link.get().source()).ping(Duration.ofMillis(500));
+            }
+            return link.isPresent();
+        } catch (ServerException silent) {
+            return false;
+        }
     }
 }

@@ -69,6 +69,10 @@ public final class CompletionPlanner {
                 policy.promotion().isApplied() ? steps.fencing() : Plan.NOTHING,
                 followers.lost(),
                 List.of(),
+                left.all().stream()
+                        .filter(followers::isAhead)
+                        .map(Contender::key)
+                        .toList(),
                 Optional.empty(),
                 List.of(),
                 left.method());

@@ -113,14 +113,14 @@ public final class DeadPrimaryPlanner {
                             .toList(),
                     selection.verdicts(winner));
         }
-        return plan(failure, contenders, measurement, selection.verdicts(winner), winner, notes, loss);
+        return plan(failure, contenders, measurement, selection, winner, notes, loss);
     }
 
     private RecoveryPlan plan(
             PrimaryFailure failure,
             Contenders contenders,
             Measurement measurement,
-            List<CandidateVerdict> verdicts,
+            Selection selection,
             Selection.Winner winner,
             List<String> lossNotes,
             Optional<Loss> loss) {
@@ -145,8 +145,9 @@ public final class DeadPrimaryPlanner {
                 policy.promotion().isApplied() ? steps.fencing() : Plan.NOTHING,
                 followers.lost(),
                 lossNotes,
+                selection.holders(winner).stream().map(Contender::key).toList(),
                 loss,
-                verdicts,
+                selection.verdicts(winner),
                 contenders.method());
     }
 

@@ -27,6 +27,10 @@ public record FailoverRanking(RecoveryPolicy policy) implements ReplicaRanking {
                 false));
     }
 
+    public FailoverRanking with(LastResort lastResort) {
+        return new FailoverRanking(policy.with(policy.constraints().with(lastResort)));
+    }
+
     @Override
     public Result rank(Topology topology, InstanceKey source) {
         return rank(topology, source, key -> true);

@@ -62,6 +62,13 @@ final class Followers {
         return lost;
     }
 
+    /** Whether the replica is lost with transactions of the failed primary that the new one lacks. */
+    boolean isAhead(Contender replica) {
+        return lost.containsKey(replica.key())
+                && replica.isProgressClean()
+                && surplus(replica).isPresent();
+    }
+
     private void add(Contender replica) {
         List<String> reasons = policy.compatibility().reasonsAgainst(replica.instance(), head.instance());
         if (!reasons.isEmpty()) {

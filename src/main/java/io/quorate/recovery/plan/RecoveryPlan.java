@@ -22,6 +22,7 @@ import java.util.function.Function;
  * @param fencing closes the failed primary: before the opening if it answers, else in the background, best effort
  * @param lost replicas that cannot follow, each with the reason
  * @param lossNotes what is known to stay behind, a sentence each; empty when nothing is known to be lost
+ * @param holders reachable replicas with transactions that the successor does not get
  * @param loss the part of it that only the failed primary has; empty when nothing is known of that
  * @param method the old systems' word for how replicas were compared and moved, e.g. {@code MasterRecoveryGTID}
  */
@@ -34,6 +35,7 @@ public record RecoveryPlan(
         Plan fencing,
         SortedMap<InstanceKey, String> lost,
         List<String> lossNotes,
+        List<InstanceKey> holders,
         Optional<Loss> loss,
         List<CandidateVerdict> verdicts,
         String method)
@@ -42,6 +44,7 @@ public record RecoveryPlan(
     public RecoveryPlan {
         lost = Collections.unmodifiableSortedMap(new TreeMap<>(lost));
         lossNotes = List.copyOf(lossNotes);
+        holders = List.copyOf(holders);
         verdicts = List.copyOf(verdicts);
     }
 
@@ -52,7 +55,7 @@ public record RecoveryPlan(
 
     /** Whether a replica that answers has something that the successor will not get. */
     public boolean leavesBehind() {
-        return lossNotes.size() > loss.stream().count();
+        return !holders.isEmpty();
     }
 
     /** What the successor needs time for before it is promoted; empty when it has all. */

@@ -53,6 +53,15 @@ final class FailedPrimaryChecks {
                         : CompletableFuture.completedFuture(Optional.empty()));
     }
 
+    /** Evidence that the primary is alive, from replicas whose errors may be older than the failure. */
+    CompletionStage<Optional<String>> recheckReplicas(Measurement seen, CompletionStage<Optional<String>> intent) {
+        return new ConnectionRecheck(place)
+                .run(seen, intent)
+                .thenCompose(connected -> connected.isPresent()
+                        ? evidenceOfReturn(connected)
+                        : CompletableFuture.completedFuture(Optional.empty()));
+    }
+
     /** In doubt it is the same server. */
     private CompletionStage<Optional<String>> ifSameServer(String evidence) {
         Optional<ServerIdentity> before =

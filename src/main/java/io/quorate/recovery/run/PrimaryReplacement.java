@@ -3,8 +3,10 @@ package io.quorate.recovery.run;
 import io.quorate.model.Blockage;
 import io.quorate.model.Instance;
 import io.quorate.model.InstanceKey;
+import io.quorate.model.Member;
 import io.quorate.model.RecoveryKind;
 import io.quorate.model.RecoveryRecord;
+import io.quorate.model.SemiSync;
 import io.quorate.operations.executor.PlanReport;
 import io.quorate.operations.executor.ServerStepsReport;
 import io.quorate.operations.plan.Plan;
@@ -144,8 +146,7 @@ public final class PrimaryReplacement implements Repair {
         place.record(successor.key() + " has given up its source already; what is left is done");
         undertakings.resume(intent);
         CompletionStage<List<Instance>> moved = probe(intent.cutOff());
-        return place.run(planner.look(failure))
-                .thenApply(Progress::measurement)
+        return readReplicas()
                 .thenCompose(
                         seen -> Blockages.of(seen.readings().values(), place).thenApply(seen::blockedBy))
                 .thenCombine(
@@ -171,14 +172,36 @@ public final class PrimaryReplacement implements Repair {
         enter(ReplacementPhase.INSPECT);
         planner.prepare(failure)
                 .foldPreparation(undertakings::cutOff, refusal -> CompletableFuture.completedStage(null));
-        return place.run(planner.look(failure)).thenApply(Progress::measurement).thenCompose(seen -> {
+        return readReplicas().thenCompose(seen -> {
             failure = failure.seenAnew(seen.readings());
+            CompletionStage<Optional<String>> returned = oldPrimary.evidenceOfReturn(failure.reconnected());
             return findBlocked(seen)
-                    .thenCombine(oldPrimary.evidenceOfReturn(failure.reconnected()), (found, back) -> back)
+                    .thenCombine(returned, (found, back) -> back)
+                    .thenCompose(back ->
+                            back.isPresent() ? returned : oldPrimary.recheckReplicas(seen, undertakings.agreed()))
                     .thenCompose(back -> back.isPresent()
                             ? exits.primaryBackBeforeFreeze(back.get(), planner.prepare(failure))
                             : prepare(seen));
         });
+    }
+
+    /** A semi-sync replica may hold the only copy of an acknowledged commit, so it gets the whole statement limit. */
+    private CompletionStage<Measurement> readReplicas() {
+        Plan reads = planner.look(failure);
+        boolean isSemiSync = semiSync(failure.failed()).sourceEnabled();
+        SilenceLimit limit = SilenceLimit.on(reads.servers().stream()
+                .filter(replica -> !isSemiSync || !semiSync(replica).replicaEnabled())
+                .map(place.lines()::to)
+                .toList());
+        return place.run(reads).whenComplete((report, error) -> limit.close()).thenApply(Progress::measurement);
+    }
+
+    private SemiSync semiSync(InstanceKey server) {
+        return failure.topology()
+                .member(server)
+                .flatMap(Member::instance)
+                .map(Instance::semiSync)
+                .orElse(SemiSync.NONE);
     }
 
     private CompletionStage<Void> findBlocked(Measurement seen) {

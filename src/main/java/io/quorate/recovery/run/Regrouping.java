@@ -1,5 +1,6 @@
 package io.quorate.recovery.run;
 
+import io.quorate.analysis.StallPolicy;
 import io.quorate.model.BinlogCoordinates;
 import io.quorate.model.InstanceKey;
 import io.quorate.model.Member;
@@ -99,7 +100,8 @@ final class Regrouping {
                             .filter(ReplicaMoves::isHung)
                             .isPresent()) {
                 pending.put(key, why);
-            } else {
+            } else if (!plan.holders().contains(key)) {
+                // Detaching deletes relay logs, which may hold the only complete copy of a transaction.
                 cutOff.add(key);
             }
         });
@@ -195,6 +197,20 @@ final class Regrouping {
 
     private RecoveryRecord.Result succeeded(PrimaryFailure failure, RecoveryPlan plan, BinlogCoordinates coordinates) {
         String alias = HookContexts.aliasOf(failure.topology().member(plan.successor()));
-        return progress.succeeded(plan, alias, coordinates);
+        return progress.succeeded(plan, alias, coordinates).failing(missingCommits(failure, plan));
+    }
+
+    /** Empty if nothing stays on a replica, or semi-sync rules out that a client saw it committed. */
+    private static List<String> missingCommits(PrimaryFailure failure, RecoveryPlan plan) {
+        if (!plan.leavesBehind()
+                || StallPolicy.needsOneOf(
+                        failure.topology(),
+                        failure.failed(),
+                        replica -> replica.isLastCheckValid() && !plan.lost().containsKey(replica.key()))) {
+            return List.of();
+        }
+        return List.of(
+                plan.successor() + " is promoted but lacks transactions that only " + plan.holders()
+                        + " received. Save them from the relay logs or tables there before repointing or restarting those replicas");
     }
 }

@@ -14,6 +14,7 @@ import io.quorate.model.gtid.GtidSet;
 import io.quorate.mysql.Cloning;
 import io.quorate.mysql.ReplicationStatus;
 import io.quorate.mysql.sql.ServerException;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -29,6 +30,12 @@ public final class FakeServer {
 
     private static final ReplicationError REFUSED = new ReplicationError(2003, "cannot connect");
     private static final ReplicationError DUPLICATE = new ReplicationError(1062, "Duplicate entry");
+
+    /** How old its I/O error is reported to be. */
+    public volatile Optional<Duration> ioErrorAge = Optional.of(Duration.ZERO);
+
+    /** If set, a status query hangs until its own connection is closed, and reports this wait. */
+    public volatile Optional<Duration> silence = Optional.empty();
 
     final InstanceKey key;
     private final Instance instance;
@@ -152,6 +159,10 @@ public final class FakeServer {
     /** The I/O thread waits for long before it tries to connect again. */
     public synchronized void stayDisconnected() {
         isPatient = true;
+    }
+
+    synchronized void retryNow() {
+        isPatient = false;
     }
 
     /** What its source has is still on its way for so many looks at it. */

@@ -35,6 +35,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
 
 /** The servers of a drawn topology; those drawn as unreachable are down. */
 public final class FakeServers implements ServerGateways {
@@ -113,6 +114,7 @@ public final class FakeServers implements ServerGateways {
     private final class Line implements ServerGateway {
 
         private final FakeServer server;
+        private final CompletableFuture<Boolean> closed = new CompletableFuture<>();
 
         Line(FakeServer server) {
             this.server = server;
@@ -137,7 +139,11 @@ public final class FakeServers implements ServerGateways {
 
         @Override
         public ReplicationStatus readStatus() throws ServerException {
+            if (server.silence.isPresent()) {
+                closed.join();
+            }
             server.enter("readStatus");
+
             settle(server);
             return server.status();
         }
@@ -171,14 +177,44 @@ public final class FakeServers implements ServerGateways {
         }
 
         @Override
+        public void restoreNetTimeout(long lowered, long original) throws ServerException {
+            server.enter("restoreNetTimeout " + original);
+        }
+
+        @Override
+        public Optional<String> tryConnecting(
+                InstanceKey source, ReplicationCredentials credentials, Map<ChannelOption, String> options) {
+            return Optional.empty();
+        }
+
+        @Override
+        public long netTimeout() {
+            return 47;
+        }
+
+        @Override
+        public Optional<Duration> ioErrorAge(String channel) {
+            return server.ioErrorAge;
+        }
+
+        @Override
+        public Optional<Duration> silence() {
+            return server.silence;
+        }
+
+        @Override
         public void startReplicationWarily(String channel) throws ServerException {
             startReplication(channel, ReplicationThreads.BOTH);
         }
 
         @Override
         public boolean reconnectReplication(String channel, Duration limit) throws ServerException {
+            server.retryNow();
             startReplication(channel, ReplicationThreads.IO);
-            return server.isIoRunning();
+            return server.status()
+                    .channel(channel)
+                    .filter(link -> link.ioThread().isRunning())
+                    .isPresent();
         }
 
         @Override
@@ -335,6 +371,7 @@ public final class FakeServers implements ServerGateways {
 
         @Override
         public void close() {
+            closed.complete(true);
             server.close();
         }
     }

@@ -101,6 +101,7 @@ public record Rejoin(InstanceKey server, InstanceKey below, boolean isCloned) im
 
     private Planned asItIs(Checked<Pair> pair, Situation situation) {
         return pair.unless(Rejoin::toOwnTransactions)
+                .unless(Rejoin::toUnappliedTransactions)
                 .unless(Rejoin::toReach)
                 .unless(p -> toAccount(p, situation))
                 .plan(p -> ready(p, situation));
@@ -157,6 +158,22 @@ public record Rejoin(InstanceKey server, InstanceKey below, boolean isCloned) im
                 "keep it read-only, and save them: quorate-client export-transactions " + key
                         + " prints them as SQL; apply to the primary what is still wanted, then rejoin it with --clone,"
                         + " which deletes all its data"));
+    }
+
+    /** A new source discards the relay logs, where a delayed or broken replica may hold the only copy. */
+    private static Optional<Refusal> toUnappliedTransactions(Pair pair) {
+        return pair.returned()
+                .channel()
+                .filter(channel -> !channel.configuredDelay().isZero()
+                        || channel.sqlError().isPresent())
+                .flatMap(ReplicationChannel::retrievedGtids)
+                .flatMap(received -> pair.successor().gtid().executed().map(had -> OwnTransactions.of(received, had)))
+                .filter(missing -> !missing.isEmpty())
+                .map(missing -> new Refusal(
+                        RefusalCode.OWN_TRANSACTIONS,
+                        "the relay logs of " + pair.returned().key() + " hold transactions that "
+                                + pair.successor().key() + " lacks: " + missing.toLine(),
+                        "save them with mysqlbinlog, then discard the relay logs with RESET REPLICA"));
     }
 
     private static Optional<Refusal> toReach(Pair pair) {

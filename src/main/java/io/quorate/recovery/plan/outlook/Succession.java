@@ -115,7 +115,13 @@ public record Succession(
     private static Succession ofSource(
             PrimaryFailure failure, RelocationPlanner planner, RecoveryPolicy policy, Instant now) {
         Stranded stranded = new Stranded(
-                failure.topology(), failure.failed(), Set.of(), policy.others().moves(), policy.lost(), now);
+                failure.topology(),
+                failure.failed(),
+                Set.of(),
+                policy.others().moves(),
+                policy.lost(),
+                policy.constraints().lastResort(),
+                now);
         Script script = Script.of(stranded, planner);
         Map<InstanceKey, String> left = script.prediction().left();
         Optional<InstanceKey> first = planner.next(stranded, List.of()).map(round -> round.below());

@@ -54,6 +54,7 @@ public final class IntermediatePlanner implements RelocationPlanner {
             return Optional.empty();
         }
         Optional<InstanceKey> head = FailoverRanking.of(left.policy())
+                .with(left.lastResort())
                 .rank(left.topology(), left.failed(), left.policy().mayNotLead().negate())
                 .bestWithoutCatchUp()
                 .map(Instance::key)

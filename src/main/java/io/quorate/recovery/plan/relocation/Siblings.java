@@ -5,6 +5,7 @@ import io.quorate.model.Instance;
 import io.quorate.model.InstanceKey;
 import io.quorate.model.Member;
 import io.quorate.model.PromotionRule;
+import io.quorate.recovery.plan.IncompleteData;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
@@ -75,7 +76,25 @@ record Siblings(List<InstanceKey> near, List<InstanceKey> far, Map<InstanceKey, 
         if (sibling.isSetAsideAt(left.now()) || sibling.annotations().isInMaintenanceAt(left.now())) {
             return Optional.of("it is downtimed or in maintenance");
         }
-        return reasonAgainst(sibling, instance.get(), failed.flatMap(Member::instance), left);
+        return reasonAgainst(sibling, instance.get(), failed.flatMap(Member::instance), left)
+                .or(() -> flaw(sibling, failed, left));
+    }
+
+    /** Replicas inherit the errant transactions and the missing rows of their new source. */
+    private static Optional<String> flaw(Member sibling, Optional<Member> failed, Stranded left) {
+        if (left.lastResort().isPrevented()
+                && sibling.instance()
+                        .flatMap(server -> server.gtid().errant())
+                        .filter(errant -> !errant.isEmpty())
+                        .isPresent()) {
+            return Optional.of("it has errant transactions (PreventLastResortPromotion)");
+        }
+        return left.topology()
+                .sourceOf(left.failed())
+                .filter(source -> !left.lastResort().allowsFiltered())
+                .filter(source -> failed.flatMap(old -> IncompleteData.of(old, source, left.topology()))
+                        .isEmpty())
+                .flatMap(source -> IncompleteData.of(sibling, source, left.topology()));
     }
 
     private static Optional<String> reasonAgainst(

@@ -10,6 +10,7 @@ import io.quorate.model.ThreadState;
 import io.quorate.model.Topology;
 import io.quorate.operations.plan.OperationPolicy;
 import io.quorate.operations.plan.Situation;
+import io.quorate.recovery.plan.LastResort;
 import io.quorate.recovery.plan.RecoveryPolicy;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -29,6 +30,7 @@ import java.util.stream.Stream;
  * @param givenUp replicas that are left as they are: nobody knows what a step that was broken off has done to them
  * @param policy how replicas are moved
  * @param lateness tells which replicas are moved after all others
+ * @param lastResort which flawed servers may become a source
  * @param now when it was looked at
  */
 public record Stranded(
@@ -37,6 +39,7 @@ public record Stranded(
         Set<InstanceKey> givenUp,
         OperationPolicy policy,
         RecoveryPolicy.Lost lateness,
+        LastResort lastResort,
         Instant now) {
 
     public Stranded {
@@ -107,7 +110,7 @@ public record Stranded(
 
     /** The same as another look found it. */
     public Stranded seen(Topology fresh, Instant at) {
-        return new Stranded(fresh, failed, givenUp, policy, lateness, at);
+        return new Stranded(fresh, failed, givenUp, policy, lateness, lastResort, at);
     }
 
     /** The same after these were moved below that server. */
@@ -119,7 +122,7 @@ public record Stranded(
     public Stranded givingUp(Collection<InstanceKey> replicas) {
         Set<InstanceKey> all = new HashSet<>(givenUp);
         all.addAll(replicas);
-        return new Stranded(topology, failed, all, policy, lateness, now);
+        return new Stranded(topology, failed, all, policy, lateness, lastResort, now);
     }
 
     /**
@@ -162,7 +165,7 @@ public record Stranded(
                             : member.observation());
         }
         Topology next = Topology.of(topology.name(), all, this::annotations);
-        return new Stranded(next, failed, givenUp, policy, lateness, now);
+        return new Stranded(next, failed, givenUp, policy, lateness, lastResort, now);
     }
 
     /** The link that places it in its topology comes first. */

@@ -60,6 +60,7 @@ public final class Relocation implements Repair {
                 Set.of(),
                 place.policy().others().moves(),
                 place.policy().lost(),
+                place.policy().constraints().lastResort(),
                 place.begun());
         this.undertakings = new Undertakings(place);
         this.mover = new ReplicaMoves(place, ReplicaMoves.Limit.UNTIL_STOPPED);

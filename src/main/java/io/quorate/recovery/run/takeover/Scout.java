@@ -12,6 +12,7 @@ import io.quorate.operations.executor.ServerConnections;
 import io.quorate.operations.run.FreshLook;
 import io.quorate.recovery.plan.takeover.Look;
 import io.quorate.recovery.plan.takeover.Pair;
+import io.quorate.recovery.plan.takeover.TakeoverPlan;
 import io.quorate.recovery.plan.takeover.TakeoverPlanner;
 import io.quorate.recovery.plan.takeover.TakeoverRequest;
 import io.quorate.recovery.plan.takeover.TakeoverResult;
@@ -24,7 +25,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Predicate;
 
-/** Looks at a cluster before a takeover, and has it planned. Changes nothing. */
+/** Looks at a cluster before a takeover, and has it planned. */
 final class Scout {
 
     /** A server that hangs counts as not answering after that. */
@@ -57,6 +58,20 @@ final class Scout {
                                     List.of(chosen.refusal().orElseThrow())),
                             fresh)));
         });
+    }
+
+    /** Adds the one check that touches a server, and that a dry run therefore leaves out. */
+    CompletionStage<Findings> withTrialConnection(Findings findings) {
+        if (!(findings.result() instanceof TakeoverPlan plan)
+                || !with.log().leadership().isLeader()) {
+            return CompletableFuture.completedFuture(findings);
+        }
+        return CompletableFuture.supplyAsync(
+                () -> TrialConnection.refusal(plan.pair(), lines)
+                        .map(refusal ->
+                                new Findings(new TakeoverResult.Obstacles(List.of(refusal)), findings.topology()))
+                        .orElse(findings),
+                with.operationIo());
     }
 
     /** All servers of the cluster, as they are now. */

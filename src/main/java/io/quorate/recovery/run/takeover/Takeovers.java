@@ -24,6 +24,7 @@ import io.quorate.recovery.run.actor.Recovery;
 import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
 
 /**
@@ -96,7 +97,10 @@ public final class Takeovers extends AbstractBehavior<Takeovers.Command> {
         Scout scout = new Scout(with, new TakeoverPlanner(policy), lines);
         getContext()
                 .pipeToSelf(
-                        scout.explore(run.order().request(), run.order().known()),
+                        scout.explore(run.order().request(), run.order().known())
+                                .thenCompose(findings -> run.order().isDryRun()
+                                        ? CompletableFuture.completedFuture(findings)
+                                        : scout.withTrialConnection(findings)),
                         (findings, failure) -> failure == null
                                 ? new Explored(run, policy, lines, scout, findings)
                                 : new Broke(lines, String.valueOf(failure.getMessage()), run.replyTo()));

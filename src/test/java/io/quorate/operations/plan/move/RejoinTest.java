@@ -172,4 +172,12 @@ class RejoinTest {
                         new Step.SetSemiSync(key("db1"), Step.SetSemiSync.Side.SOURCE, false),
                         new Step.SetSemiSync(key("db1"), Step.SetSemiSync.Side.REPLICA, true));
     }
+
+    @Test
+    void transactionsThatOnlyADelayedRelayLogHoldsAreNotDiscarded() {
+        assertThat(refusal(
+                        rejoin,
+                        "db2 primary gtid=1-905\ndb0 refused\n+ db1 io-error delay=1h gtid=1-100 retrieved=1-907"))
+                .startsWith("own-transactions");
+    }
 }

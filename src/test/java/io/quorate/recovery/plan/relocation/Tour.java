@@ -3,6 +3,7 @@ package io.quorate.recovery.plan.relocation;
 import io.quorate.model.InstanceKey;
 import io.quorate.model.Topologies;
 import io.quorate.operations.plan.OperationPolicy;
+import io.quorate.recovery.plan.LastResort;
 import io.quorate.recovery.plan.RecoveryPolicy;
 import java.util.ArrayList;
 import java.util.List;
@@ -49,7 +50,13 @@ final class Tour {
 
     static Stranded stranded(String failed, String drawing, OperationPolicy policy, RecoveryPolicy.Lost lateness) {
         return new Stranded(
-                Topologies.parse(drawing), Topologies.key(failed), Set.of(), policy, lateness, Topologies.NOW);
+                Topologies.parse(drawing),
+                Topologies.key(failed),
+                Set.of(),
+                policy,
+                lateness,
+                LastResort.DEFAULT,
+                Topologies.NOW);
     }
 
     private String play() {

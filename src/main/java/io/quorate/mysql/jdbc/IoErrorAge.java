@@ -1,0 +1,36 @@
+package io.quorate.mysql.jdbc;
+
+import io.quorate.model.ServerVersion;
+import io.quorate.mysql.sql.Failures;
+import io.quorate.mysql.sql.Row;
+import io.quorate.mysql.sql.Session;
+import io.quorate.mysql.sql.SqlText;
+import java.sql.SQLException;
+import java.time.Duration;
+import java.time.temporal.ChronoUnit;
+import java.util.Optional;
+
+/** Dates a channel's I/O error. MySQL 8.0 and later record microseconds; 5.7 records seconds and MariaDB nothing. */
+final class IoErrorAge {
+    private static final String MICROSECONDS =
+            "SELECT CAST((UNIX_TIMESTAMP(NOW(6)) - UNIX_TIMESTAMP(last_error_timestamp)) * 1000000 AS SIGNED)"
+                    + " FROM performance_schema.replication_connection_status WHERE last_error_number <> 0 AND channel_name = ";
+
+    private IoErrorAge() {}
+
+    static Optional<Duration> read(Session session, ServerVersion version, String channel) throws SQLException {
+        if (version.isMariaDb() || !version.isAtLeast(8, 0, 2)) {
+            return Optional.empty();
+        }
+        try {
+            return Row.firstOf(session.ask(MICROSECONDS + SqlText.quote(channel)))
+                    .map(micros -> Duration.of(Long.parseLong(micros), ChronoUnit.MICROS))
+                    .filter(age -> !age.isNegative());
+        } catch (SQLException e) {
+            if (Failures.isAccessDenied(e) || Failures.isUnknownToServer(e)) {
+                return Optional.empty();
+            }
+            throw e;
+        }
+    }
+}

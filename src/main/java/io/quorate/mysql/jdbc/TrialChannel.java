@@ -1,0 +1,100 @@
+package io.quorate.mysql.jdbc;
+
+import io.quorate.model.BinlogCoordinates;
+import io.quorate.model.InstanceKey;
+import io.quorate.model.ReplicationError;
+import io.quorate.mysql.ChannelOption;
+import io.quorate.mysql.ChannelSettings;
+import io.quorate.mysql.ReplicationCredentials;
+import io.quorate.mysql.ReplicationThreads;
+import io.quorate.mysql.ServerGateway;
+import io.quorate.mysql.SourceChange;
+import io.quorate.mysql.sql.Calls;
+import io.quorate.mysql.sql.Deadline;
+import io.quorate.mysql.sql.Row;
+import io.quorate.mysql.sql.ServerException;
+import io.quorate.mysql.sql.Session;
+import java.sql.SQLException;
+import java.time.Duration;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Tests a replication login from the server that will need it. The channel asks for a binary log that does not exist:
+ * the source checks the account and its privilege first, then answers with error 1236 and sends no event.
+ */
+record TrialChannel(ServerGateway server, Calls calls, ReplicationCommands commands, ConnectLimit limit) {
+    private static final Logger LOG = LoggerFactory.getLogger(TrialChannel.class);
+    private static final String NAME = ChannelSettings.TRIAL_CHANNEL;
+
+    /** Sorts before real names, because a semi-sync source takes a requested position as an acknowledgement. */
+    private static final BinlogCoordinates NO_SUCH_LOG = BinlogCoordinates.binary("!quorate-trial.000001", 4);
+
+    /** MySQL 8.0 reports the source's 1236 as 13114. */
+    private static final Set<Integer> LOG_NOT_FOUND = Set.of(1236, 13114);
+
+    private static final long CONNECT_SECONDS = 5;
+    private static final Duration PATIENCE = Duration.ofSeconds(15);
+
+    Optional<String> connect(InstanceKey source, ReplicationCredentials credentials, Map<ChannelOption, String> options)
+            throws ServerException {
+        remove();
+        try {
+            server.channelSettings().adoptOptions(NAME, options);
+            server.channelSettings().setCredentials(NAME, credentials);
+            server.changeSource(
+                    NAME,
+                    new SourceChange(source, SourceChange.Positioning.FILE_AND_POSITION, Optional.of(NO_SUCH_LOG)));
+            return calls.call(this::start);
+        } finally {
+            remove();
+        }
+    }
+
+    private Optional<String> start(Session session) throws SQLException {
+        limit.lower(session, CONNECT_SECONDS);
+        try {
+            commands.run(session, dialect -> dialect.start(NAME, ReplicationThreads.IO));
+            Deadline end = Deadline.in(PATIENCE);
+            while (!end.isOver()) {
+                Optional<ReplicationError> error = status(session)
+                        .map(row -> new ReplicationError(
+                                (int) row.numberOrZero("last_io_errno"), row.textOrEmpty("last_io_error")))
+                        .filter(ReplicationError::isPresent);
+                if (error.isPresent()) {
+                    return error.filter(found -> !LOG_NOT_FOUND.contains(found.number()))
+                            .map(found -> "error " + found);
+                }
+                session.ask("SELECT SLEEP(0.01)");
+            }
+            return Optional.of("no answer within " + PATIENCE.toSeconds() + " s");
+        } finally {
+            limit.restore(session);
+        }
+    }
+
+    private Optional<Row> status(Session session) throws SQLException {
+        return commands.run(session, dialect -> dialect.replicationStatus().get(0)).stream()
+                .filter(row ->
+                        row.textOrEmpty("channel_name", "connection_name").equals(NAME))
+                .findFirst();
+    }
+
+    private void remove() {
+        try {
+            if (calls.call(this::status).isPresent()) {
+                server.stopReplication(NAME, ReplicationThreads.IO);
+                server.resetReplication(NAME);
+            }
+        } catch (ServerException e) {
+            LOG.warn(
+                    "Failed to remove the channel {} from {}; run RESET REPLICA ALL for it: {}",
+                    NAME,
+                    server.key(),
+                    e.getMessage());
+        }
+    }
+}

@@ -1,0 +1,135 @@
+package io.quorate.recovery.run;
+
+import io.quorate.model.InstanceKey;
+import io.quorate.model.Member;
+import io.quorate.model.Observation;
+import io.quorate.model.ProbeFailure;
+import io.quorate.model.ReplicationChannel;
+import io.quorate.model.ThreadState;
+import io.quorate.mysql.ServerGateway;
+import io.quorate.mysql.sql.ServerException;
+import io.quorate.recovery.plan.Measurement;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.Executor;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+
+/**
+ * Checks that a replica's connection error belongs to the current failure. Replicas notice a killed primary before this
+ * node does, so the diagnosis accepts any error that is new since the replica's last probe, seconds earlier.
+ */
+final class ConnectionRecheck {
+    /** The primary was last known to be well one default ping interval before the first failed attempt. */
+    private static final Duration PING_INTERVAL = Duration.ofMillis(100);
+
+    private static final Duration CONNECT_LIMIT = Duration.ofSeconds(1);
+
+    /** Linux's ECONNREFUSED and ECONNRESET, which a dead process causes and a network outage does not. */
+    private static final Pattern REFUSED_OR_RESET = Pattern.compile("[( ](111|104)[ )]");
+
+    private final RecoveryContext context;
+
+    private record Replica(InstanceKey key, ReplicationChannel channel) {}
+
+    ConnectionRecheck(RecoveryContext context) {
+        this.context = context;
+    }
+
+    /**
+     * The result is a replica that could connect to the primary after all.
+     *
+     * @param intent completes empty once the next leader would restart the I/O threads that this recovery stops
+     */
+    CompletionStage<Optional<InstanceKey>> run(Measurement seen, CompletionStage<Optional<String>> intent) {
+        Assignment assignment = context.assignment();
+        Optional<Instant> refusedAt = assignment
+                .topology()
+                .member(assignment.failure().key())
+                .map(Member::observation)
+                .filter(primary -> primary.failure()
+                        .filter(failure -> failure.kind() == ProbeFailure.Kind.REFUSED)
+                        .isPresent())
+                .flatMap(Observation::failingSince);
+        if (refusedAt.isEmpty()
+                || assignment.isForced()
+                || assignment.inherited().isPresent()) {
+            return CompletableFuture.completedFuture(Optional.empty());
+        }
+        List<Replica> replicas = waitingReplicas(seen);
+        Instant lastWell = refusedAt.get().minus(PING_INTERVAL);
+        Executor blocking = context.with().operationIo();
+        return CompletableFuture.supplyAsync(
+                        () -> replicas.stream().anyMatch(replica -> failedSince(replica, lastWell)), blocking)
+                .thenCompose(isCurrent -> isCurrent
+                        ? CompletableFuture.completedFuture(Optional.empty())
+                        : intent.thenApplyAsync(
+                                objection -> objection.isPresent() ? Optional.empty() : retry(replicas), blocking));
+    }
+
+    /** Nearest first. */
+    private List<Replica> waitingReplicas(Measurement seen) {
+        InstanceKey primary = context.assignment().failure().key();
+        return context.assignment().topology().replicasOf(primary).stream()
+                .sorted(Comparator.comparing(member -> member.observation().latency()))
+                .flatMap(member -> Stream.ofNullable(seen.readings().get(member.key())))
+                .flatMap(reading -> reading.channels().stream()
+                        .filter(channel -> channel.source().equals(primary)
+                                && channel.ioThread() == ThreadState.CONNECTING
+                                && channel.isFailingToConnect())
+                        .map(channel -> new Replica(reading.key(), channel)))
+                .toList();
+    }
+
+    private boolean failedSince(Replica replica, Instant lastWell) {
+        return call(
+                        replica,
+                        server -> server.ioErrorAge(replica.channel().name())
+                                .map(age -> !context.with()
+                                        .clock()
+                                        .instant()
+                                        .minus(age)
+                                        .isBefore(lastWell))
+                                .orElseGet(() -> REFUSED_OR_RESET
+                                        .matcher(replica.channel().ioError().message())
+                                        .find()))
+                .orElse(false);
+    }
+
+    /** The first replica that completes an attempt decides. */
+    private Optional<InstanceKey> retry(List<Replica> replicas) {
+        for (Replica replica : replicas) {
+            if (context.tenure().objection().isPresent()) {
+                break;
+            }
+            context.record(
+                    "the connection error of " + replica.key() + " may predate the failure; forcing a reconnect");
+            Optional<Boolean> isConnected = call(
+                    replica,
+                    server -> server.reconnectReplication(replica.channel().name(), CONNECT_LIMIT));
+            if (isConnected.isPresent()) {
+                return isConnected.get() ? Optional.of(replica.key()) : Optional.empty();
+            }
+        }
+        return Optional.empty();
+    }
+
+    private interface Check {
+        boolean on(ServerGateway server) throws ServerException;
+    }
+
+    private Optional<Boolean> call(Replica replica, Check check) {
+        ServerGateway server = context.lines().to(replica.key());
+        try (SilenceLimit limit = SilenceLimit.on(List.of(server))) {
+            return Optional.of(check.on(server));
+        } catch (ServerException e) {
+            context.record("failed to check the connection error of " + replica.key() + ": " + e.getMessage());
+            return Optional.empty();
+        }
+    }
+}

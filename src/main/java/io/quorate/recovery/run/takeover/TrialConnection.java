@@ -1,0 +1,51 @@
+package io.quorate.recovery.run.takeover;
+
+import io.quorate.model.InstanceKey;
+import io.quorate.mysql.ChannelSettings;
+import io.quorate.mysql.ReplicationCredentials;
+import io.quorate.mysql.sql.ServerException;
+import io.quorate.operations.executor.ServerConnections;
+import io.quorate.operations.plan.Planned;
+import io.quorate.operations.plan.RefusalCode;
+import io.quorate.recovery.plan.takeover.Pair;
+import java.util.Optional;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** The last pre-flight check: whether the primary can log in to the target as a replica. Blocks. */
+final class TrialConnection {
+    private static final Logger LOG = LoggerFactory.getLogger(TrialConnection.class);
+
+    private TrialConnection() {}
+
+    /** Empty also where no trial is possible: unknown credentials, or a server that allows no further channel. */
+    static Optional<Planned.Refusal> refusal(Pair pair, ServerConnections servers) {
+        if (!pair.oldPrimary().channels().isEmpty()
+                || !pair.target().instance().orElseThrow().replicationCredentialsAvailable()) {
+            return Optional.empty();
+        }
+        InstanceKey primary = pair.primary().key();
+        InstanceKey target = pair.target().key();
+        ChannelSettings settings = servers.to(target).channelSettings();
+        try {
+            Optional<ReplicationCredentials> credentials =
+                    settings.readCredentials(pair.link().name());
+            if (credentials.isEmpty()) {
+                return Optional.empty();
+            }
+            return servers.to(primary)
+                    .tryConnecting(
+                            target,
+                            credentials.get(),
+                            settings.readOptions(pair.link().name()))
+                    .map(
+                            why -> new Planned.Refusal(
+                                    RefusalCode.WRONG_STATE,
+                                    primary + " cannot connect to " + target + " as a replica: " + why,
+                                    "check the replication account's password, host and grants, the TLS files and the firewall"));
+        } catch (ServerException e) {
+            LOG.warn("No trial connection from {} to {} was possible: {}", primary, target, e.getMessage());
+            return Optional.empty();
+        }
+    }
+}

@@ -1,0 +1,127 @@
+package io.quorate.app;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import io.quorate.mysql.ServerGateway;
+import io.quorate.sandbox.SandboxServer;
+import io.quorate.sandbox.ServerDistribution;
+import io.quorate.sandbox.StallableLink;
+import java.time.Duration;
+import java.util.Map;
+import java.util.Optional;
+import org.awaitility.Awaitility;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+
+/** Roles, the trial connection, old I/O errors and replica timeouts on real servers. */
+@Tag("long")
+class PromotionChecksIT {
+    private static final Duration SOON = Duration.ofSeconds(20);
+
+    @EachVersion
+    void privilegesCountOnlyThroughActiveRoles(ServerDistribution version) {
+        try (FailoverFixture fixture =
+                FailoverFixture.start(version, builder -> builder.replicas(1).with("max-connections=149"))) {
+            fixture.primary()
+                    .execute(
+                            "CREATE ROLE ops",
+                            "GRANT RELOAD ON *.* TO ops",
+                            "GRANT ops TO quorate",
+                            "REVOKE RELOAD ON *.* FROM quorate");
+            try {
+                awaitReadiness(fixture, "not_ready");
+                fixture.primary().execute("SET DEFAULT ROLE ops " + (version.isMariaDb() ? "FOR" : "TO") + " quorate");
+                awaitReadiness(fixture, "ready");
+                fixture.primary().execute("REVOKE RELOAD ON *.* FROM ops");
+                awaitReadiness(fixture, "not_ready");
+            } finally {
+                fixture.primary().execute("GRANT RELOAD ON *.* TO quorate", "DROP ROLE ops");
+            }
+        }
+    }
+
+    @EachVersion
+    void aTakeoverWithAWrongPasswordChangesNothing(ServerDistribution version) {
+        try (FailoverFixture fixture = FailoverFixture.start(
+                version,
+                builder -> builder.replicas(1),
+                Map.of("ReplicationCredentialsQuery", "SELECT 'repl', 'hunter2'"))) {
+            JsonNode answer = fixture.operator()
+                    .read("graceful-master-takeover-auto/127.0.0.1/"
+                            + fixture.primary().port());
+
+            fixture.assertNothingWasDone();
+            assertThat(answer.toString()).contains("1045").doesNotContain("hunter2");
+            assertThat(fixture.primary().replication().source()).isEmpty();
+        }
+    }
+
+    @Test
+    void aRepointedReplicaKeepsItsConnectionWhileIdle() {
+        try (FailoverFixture fixture =
+                FailoverFixture.start(ServerDistribution.MYSQL_8_0, builder -> builder.replicas(2))) {
+            fixture.load().stop();
+            fixture.primary().kill();
+            SandboxServer promoted = fixture.aftermathOf(fixture.awaitRecovery())
+                    .isFollowedByAll()
+                    .promoted();
+
+            String dumpThread = "SELECT MAX(id) FROM information_schema.processlist WHERE command LIKE 'Binlog Dump%'";
+            String connection = promoted.queryOne(dumpThread).orElseThrow();
+            Awaitility.await()
+                    .pollDelay(Duration.ofSeconds(ServerGateway.WARY_CONNECT_SECONDS + 2))
+                    .atMost(SOON)
+                    .untilAsserted(
+                            () -> assertThat(promoted.queryOne(dumpThread)).contains(connection));
+        }
+    }
+
+    @EachVersion
+    void anErrorSinceTheLastProbeDoesNotConfirmALaterRefusal(ServerDistribution version) {
+        try (FailoverFixture fixture = FailoverFixture.start(
+                version, builder -> builder.replicas(1).behindLinks(), Map.of("InstancePollSeconds", 30))) {
+            StallableLink link = fixture.primary().link().orElseThrow();
+            SandboxServer replica = fixture.server("replica1");
+            link.turnAway("repl");
+            FailoverFixture.waiting("the replica has failed to reconnect")
+                    .during(Duration.ofSeconds(1))
+                    .until(() -> !replica.replication().status("Last_IO_Errno").equals(Optional.of("0")));
+
+            link.turnAway("quorate");
+
+            FailoverFixture.waiting("the replica reconnects or is promoted")
+                    .until(() -> replica.replication().isRunning() || !replica.isSeenReadOnly());
+            fixture.assertReplicasUntouched();
+        }
+    }
+
+    @EachVersion
+    void theLeaderUndoesWhatACrashLeftOfAForcedReconnect(ServerDistribution version) {
+        try (FailoverFixture fixture = FailoverFixture.start(version, builder -> builder.replicas(1))) {
+            SandboxServer replica = fixture.server("replica1");
+            FailoverFixture.stopReceiving(replica);
+            replica.execute("SET GLOBAL slave_net_timeout = 1");
+
+            fixture.operator()
+                    .command("tag/127.0.0.1/" + replica.port() + "/forced-reconnect/"
+                            + fixture.primary().key() + "%2047");
+
+            Awaitility.await()
+                    .atMost(SOON)
+                    .until(() -> fixture.member(replica).annotations().tags().isEmpty());
+            assertThat(replica.replication().isRunning()).isTrue();
+            assertThat(replica.queryOne("SELECT @@slave_net_timeout")).contains("47");
+        }
+    }
+
+    private static void awaitReadiness(FailoverFixture fixture, String state) {
+        Awaitility.await()
+                .atMost(SOON)
+                .untilAsserted(() -> assertThat(fixture.operator()
+                                .read("v2/clusters/" + fixture.primary().key() + "/readiness")
+                                .at("/summary/state")
+                                .asText())
+                        .isEqualTo(state));
+    }
+}

@@ -1,0 +1,141 @@
+package io.quorate.recovery.run;
+
+import static io.quorate.recovery.run.Incident.result;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import akka.actor.testkit.typed.javadsl.ActorTestKit;
+import io.quorate.hooks.HookPoint;
+import io.quorate.model.ClusterFilter;
+import io.quorate.model.ProbeFailure;
+import io.quorate.model.RecoveryKind;
+import io.quorate.model.RecoveryRecord;
+import io.quorate.model.Topologies;
+import io.quorate.operations.plan.Step;
+import io.quorate.operations.run.FakeServer;
+import io.quorate.recovery.plan.LastResort;
+import io.quorate.recovery.plan.RecoveryPolicy;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import org.awaitility.Awaitility;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+/** Evidence that is too old, transactions that cannot be copied, and replicas that stop replying. */
+class FailoverSafetyTest {
+    private static final ActorTestKit KIT = ActorTestKit.create();
+    private static final ExecutorService BLOCKING = Executors.newCachedThreadPool();
+    private static final String TWO_REPLICAS = "db1 primary refused\n+ db2 io-error\n+ db3 io-error";
+
+    @AfterAll
+    static void stop() {
+        KIT.shutdownTestKit();
+        BLOCKING.shutdownNow();
+    }
+
+    @ParameterizedTest
+    @CsvSource({"filtered", "no-log-updates", "delay=1h gtid=1-100 retrieved=1-1000"})
+    void leavingTransactionsOnAReplicaIsNoSuccessAndKeepsItsRelayLogs(String holder) {
+        Incident incident = incident("db1 primary refused\n+ db2 io-error " + holder + "\n+ db3 io-error gtid=1-970");
+        incident.servers.server("db2").holdApplying();
+
+        RecoveryRecord.Result result = result(incident.recover());
+
+        assertThat(result.successor()).contains(Topologies.key("db3"));
+        assertThat(result.isSuccessful()).isFalse();
+        assertThat(incident.points).contains(HookPoint.POST_PRIMARY_FAILOVER);
+        assertThat(incident.servers.server("db2").calls()).noneMatch(call -> call.startsWith("changeSource"));
+    }
+
+    @Test
+    void leavingACommitThatSemiSyncNeverAcknowledgedIsASuccess() {
+        Incident incident = incident("db1 primary refused semi-sync-active semi-sync-timeout=1h clients=1\n"
+                + "+ db2 io-error filtered\n+ db3 io-error semi-sync-replica gtid=1-999");
+
+        assertThat(result(incident.recover()).isSuccessful()).isTrue();
+    }
+
+    @ParameterizedTest
+    @CsvSource({"true, true", "true, false", "false, true", "false, false"})
+    void anErrorFromBeforeTheFailureIsConfirmedByANewAttempt(boolean isPrimaryAlive, boolean isErrorDated) {
+        Incident incident = incident(TWO_REPLICAS);
+        FakeServer primary = incident.servers.server("db1");
+        if (isPrimaryAlive) {
+            primary.comeUp();
+            List.of("ping", "probe", "setReadOnly").forEach(call -> primary.failOn(call, ProbeFailure.Kind.REFUSED));
+        }
+        for (String replica : List.of("db2", "db3")) {
+            incident.servers.server(replica).stayDisconnected();
+            incident.servers.server(replica).ioErrorAge =
+                    Optional.of(Duration.ofHours(1)).filter(age -> isErrorDated);
+        }
+
+        RecoveryRecord.Result result = result(incident.recover(Assignment.automatic(
+                Incident.UID,
+                incident.failure(),
+                Optional.of(RecoveryKind.PRIMARY),
+                Topologies.parse(TWO_REPLICAS, Instant.now()))));
+
+        assertThat(incident.servers.writableAndUp()).isOne();
+        assertThat(result.successor().isEmpty()).isEqualTo(isPrimaryAlive);
+    }
+
+    @Test
+    void aSilentStatusQueryIsNotAwaitedUntilTheStatementLimit() {
+        Incident incident = incident(TWO_REPLICAS);
+        incident.servers.server("db2").failOn("readStatus", ProbeFailure.Kind.TIMEOUT);
+        incident.servers.server("db2").silence = Optional.of(Duration.ofSeconds(4));
+
+        incident.start(incident.automatic());
+
+        Awaitility.await()
+                .atMost(Step.STATEMENT_LIMIT.minusSeconds(5))
+                .until(incident.servers.server("db3")::isWritable);
+        assertThat(result(incident.await()).lostReplicas()).containsExactly(Topologies.key("db2"));
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "errant=1, true, false, db1",
+        "errant=1, false, false, db3",
+        "filtered, false, true, db3",
+        "filtered, false, false, db1"
+    })
+    void intermediateRecoveryFollowsTheLastResortPolicy(String flaw, boolean prevents, boolean allows, String source) {
+        assertThat(sourceOfDb4(
+                        "  + db3 io-error " + flaw + "\n  + db4 io-error rule=must_not " + flaw.replace("errant=1", ""),
+                        new LastResort(prevents, allows)))
+                .isEqualTo(source);
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "errant=1, true, false, db1",
+        "tag=incomplete-data, false, false, db1",
+        "binlog-filter=x, false, false, db1",
+        "tag=incomplete-data, false, true, db3"
+    })
+    void theSamePolicyAppliesToSiblings(String flaw, boolean prevents, boolean allows, String source) {
+        assertThat(sourceOfDb4("  + db4 io-error\n+ db3 " + flaw, new LastResort(prevents, allows)))
+                .isEqualTo(source);
+    }
+
+    private static String sourceOfDb4(String servers, LastResort lastResort) {
+        Incident incident = incident("db1 primary\n+ db2 refused\n" + servers)
+                .of(RecoveryKind.INTERMEDIATE_SOURCE, "DeadIntermediateMaster", "db2");
+        incident.policy = RecoveryPolicy.DEFAULT
+                .with(RecoveryPolicy.Scope.DEFAULT.withIntermediateSources(ClusterFilter.ALL))
+                .with(RecoveryPolicy.Constraints.NONE.with(lastResort));
+        incident.recover();
+        return incident.servers.server("db4").source().orElseThrow().host();
+    }
+
+    private static Incident incident(String drawing) {
+        return new Incident(KIT, BLOCKING, drawing);
+    }
+}
