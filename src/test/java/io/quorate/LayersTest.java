@@ -21,13 +21,14 @@ import org.junit.jupiter.api.Test;
 class LayersTest {
 
     /** Packages that depend on no other and that every layer may use, except the client. */
-    private static final Set<String> COMMON = Set.of("model", "concurrent", "tls");
+    private static final Set<String> COMMON = Set.of("model", "concurrent", "tls", "settings");
 
     /** Layers that connect the others, and so may import any of them. */
     private static final Set<String> WIRING = Set.of("app", "demo");
 
     /** Each layer with the layers that it may import. The longest name that matches a package applies. */
     private static final Map<String, Set<String>> MAY_IMPORT = """
+            settings: model
             analysis:
             operations.plan:
             recovery.plan: analysis operations.plan
@@ -58,8 +59,8 @@ class LayersTest {
             .map(line -> List.of(line.split("[: ]+")))
             .collect(Collectors.toMap(words -> words.get(0), Set::copyOf));
 
-    private static final List<String> PURE =
-            List.of("model", "analysis", "operations.plan", "recovery.plan", "raft.core", "statemachine", "policy");
+    private static final List<String> PURE = List.of(
+            "model", "analysis", "operations.plan", "recovery.plan", "raft.core", "statemachine", "policy", "settings");
 
     private static JavaClasses classes;
 

@@ -1,6 +1,10 @@
 package io.quorate.analysis;
 
 import io.quorate.model.UserPattern;
+import io.quorate.settings.ClassificationKeys;
+import io.quorate.settings.DiscoveryKeys;
+import io.quorate.settings.RecoveryKeys;
+import io.quorate.settings.Values;
 import java.time.Duration;
 import java.util.List;
 
@@ -71,6 +75,32 @@ public record AnalysisSettings(
         requirePositive("the time a replica may take to connect", reconnectPatience);
     }
 
+    public static AnalysisSettings of(Values values) {
+        return new AnalysisSettings(
+                values.duration(DiscoveryKeys.INSTANCE_POLL_SECONDS),
+                values.duration(DiscoveryKeys.REASONABLE_INSTANCE_CHECK_SECONDS),
+                values.duration(ClassificationKeys.REASONABLE_REPLICATION_LAG_SECONDS),
+                values.duration(RecoveryKeys.REASONABLE_LOCKED_SEMI_SYNC_MASTER_SECONDS),
+                values.get(RecoveryKeys.ENFORCE_EXACT_SEMI_SYNC_REPLICAS),
+                values.get(RecoveryKeys.RECOVER_NON_WRITEABLE_MASTER),
+                values.get(RecoveryKeys.REPLACE_PRIMARY_THAT_CANNOT_WRITE),
+                values.duration(RecoveryKeys.REPLACE_PRIMARY_REFUSING_CLIENTS_SECONDS),
+                values.get(RecoveryKeys.REDUCE_REPLICATION_ANALYSIS_COUNT),
+                values.patterns(RecoveryKeys.RECOVERY_IGNORE_HOSTNAME_FILTERS),
+                confirmation(values),
+                DEFAULT.hungAfter(),
+                values.duration(DiscoveryKeys.STUCK_REPLICA_SECONDS),
+                DEFAULT.reconnectPatience());
+    }
+
+    private static Confirmation confirmation(Values values) {
+        return new Confirmation(
+                values.get(RecoveryKeys.FAILURE_CONFIRMATION_ATTEMPTS),
+                values.duration(RecoveryKeys.FAILURE_CONFIRMATION_SECONDS),
+                values.get(RecoveryKeys.FAILURE_CONFIRMATION_REPLICAS),
+                values.duration(RecoveryKeys.PRIMARY_STALL_SECONDS));
+    }
+
     private static void requirePositive(String name, Duration value) {
         if (value.isZero() || value.isNegative()) {
             throw new IllegalArgumentException(name + " must be above 0, not " + value);
@@ -95,11 +125,6 @@ public record AnalysisSettings(
     /** The same, but for whether more semi-synchronous replicas than the primary waits for are a failure. */
     public AnalysisSettings enforcingExactSemiSync(boolean isWanted) {
         return with(isWanted, recoversNonWritable, replacesUnableToWrite, refusalPatience, confirmation);
-    }
-
-    /** The same, but for how long a primary may refuse clients; zero for ever. */
-    public AnalysisSettings bearingRefusalsFor(Duration patience) {
-        return with(enforcesExactSemiSync, recoversNonWritable, replacesUnableToWrite, patience, confirmation);
     }
 
     /** What clusters may have of their own. */

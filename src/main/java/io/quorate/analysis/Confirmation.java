@@ -42,18 +42,6 @@ public record Confirmation(int attempts, Duration window, int witnesses, Duratio
         }
     }
 
-    public Confirmation withAttempts(int value) {
-        return new Confirmation(value, window, witnesses, stall);
-    }
-
-    public Confirmation withWindow(Duration value) {
-        return new Confirmation(attempts, value, witnesses, stall);
-    }
-
-    public Confirmation withWitnesses(int value) {
-        return new Confirmation(attempts, window, value, stall);
-    }
-
     public Confirmation withStall(Duration value) {
         return new Confirmation(attempts, window, witnesses, value);
     }

@@ -1,6 +1,13 @@
 package io.quorate.config;
 
 import io.quorate.model.InstanceKey;
+import io.quorate.settings.AgentKeys;
+import io.quorate.settings.DiscoveryKeys;
+import io.quorate.settings.HostPattern;
+import io.quorate.settings.Key;
+import io.quorate.settings.ProcessKeys;
+import io.quorate.settings.RaftKeys;
+import io.quorate.settings.TopologyKeys;
 import java.net.URI;
 import java.net.URISyntaxException;
 import java.util.List;
@@ -17,67 +24,70 @@ final class AddressChecks {
     private AddressChecks() {}
 
     static void check(Configuration c, Checks checks) {
-        if (c.text("ListenSocket").isEmpty()) {
-            requireListenAddress("ListenAddress", c, checks);
+        if (c.get(ProcessKeys.LISTEN_SOCKET).isEmpty()) {
+            requireListenAddress(ProcessKeys.LISTEN_ADDRESS, c, checks);
         }
-        if (c.flag("ServeAgentsHttp")) {
-            requireListenAddress("AgentsServerPort", c, checks);
+        if (c.get(AgentKeys.SERVE_AGENTS_HTTP)) {
+            requireListenAddress(AgentKeys.AGENTS_SERVER_PORT, c, checks);
         }
-        for (String key : List.of("RaftBind", "RaftAdvertise")) {
-            if (!c.text(key).isEmpty() && NodeAddress.parse(c.text(key), 0).isEmpty()) {
-                checks.refuse(key, key + " is \"" + c.text(key) + "\"; expected host or host:port", "RaftBind");
+        for (Key<String> key : List.of(RaftKeys.RAFT_BIND, RaftKeys.RAFT_ADVERTISE)) {
+            if (!c.get(key).isEmpty() && NodeAddress.parse(c.get(key), 0).isEmpty()) {
+                checks.refuse(key, key + " is \"" + c.get(key) + "\"; expected host or host:port", RaftKeys.RAFT_BIND);
             }
-            requireUsable(key, NodeAddress.parse(c.text(key), 0), c, checks);
+            requireUsable(key, NodeAddress.parse(c.get(key), 0), c, checks);
         }
-        for (String node : c.texts("RaftNodes")) {
+        for (String node : c.get(RaftKeys.RAFT_NODES)) {
             if (NodeAddress.ofEntry(node, 0).isEmpty()) {
                 checks.refuse(
-                        "RaftNodes",
+                        RaftKeys.RAFT_NODES,
                         "RaftNodes has \"" + node + "\"; expected host or host:port, with id@ in front where NodeId is"
                                 + " given");
             }
-            requireUsable("RaftNodes", NodeAddress.ofEntry(node, 0), c, checks);
+            requireUsable(RaftKeys.RAFT_NODES, NodeAddress.ofEntry(node, 0), c, checks);
         }
-        String bindAddress = c.text("MySQLTopologyBindAddress");
+        String bindAddress = c.get(TopologyKeys.MYSQL_TOPOLOGY_BIND_ADDRESS);
         if (!bindAddress.isEmpty() && !HostPattern.isAddress(bindAddress)) {
             checks.refuse(
-                    "MySQLTopologyBindAddress",
+                    TopologyKeys.MYSQL_TOPOLOGY_BIND_ADDRESS,
                     "MySQLTopologyBindAddress is \"" + bindAddress
                             + "\"; expected an IP address of this host, without a port");
         }
-        for (String seed : c.texts("DiscoverySeeds")) {
+        for (String seed : c.get(DiscoveryKeys.DISCOVERY_SEEDS)) {
             if (InstanceKey.parse(seed).filter(AddressChecks::canBeReached).isEmpty()) {
-                checks.refuse("DiscoverySeeds", "DiscoverySeeds has \"" + seed + "\"; expected host or host:port");
+                checks.refuse(
+                        DiscoveryKeys.DISCOVERY_SEEDS,
+                        "DiscoverySeeds has \"" + seed + "\"; expected host or host:port");
             }
         }
-        for (String member : c.texts("RaftJoin")) {
+        for (String member : c.get(RaftKeys.RAFT_JOIN)) {
             boolean isWhole = member.contains("://");
             if (httpAddress(isWhole ? member : "http://" + member)
                     .filter(uri -> isWhole || uri.getPort() > 0)
                     .isEmpty()) {
                 checks.refuse(
-                        "RaftJoin",
+                        RaftKeys.RAFT_JOIN,
                         "RaftJoin has \"" + member + "\"; expected the HTTP address of a member with its port, such as"
                                 + " \"http://node1.example.com:3000\"");
             }
         }
-        if (!c.text("StatusEndpoint").startsWith("/")) {
+        if (!c.get(ProcessKeys.STATUS_ENDPOINT).startsWith("/")) {
             checks.refuse(
-                    "StatusEndpoint",
-                    "StatusEndpoint is \"" + c.text("StatusEndpoint") + "\"; expected a path that begins with /");
+                    ProcessKeys.STATUS_ENDPOINT,
+                    "StatusEndpoint is \"" + c.get(ProcessKeys.STATUS_ENDPOINT)
+                            + "\"; expected a path that begins with /");
         }
-        if (!c.text("HTTPAdvertise").isEmpty() && !isBaseAddress(c.text("HTTPAdvertise"))) {
+        if (!c.get(RaftKeys.HTTP_ADVERTISE).isEmpty() && !isBaseAddress(c.get(RaftKeys.HTTP_ADVERTISE))) {
             checks.refuse(
-                    "HTTPAdvertise",
-                    "HTTPAdvertise is \"" + c.text("HTTPAdvertise")
+                    RaftKeys.HTTP_ADVERTISE,
+                    "HTTPAdvertise is \"" + c.get(RaftKeys.HTTP_ADVERTISE)
                             + "\"; expected scheme, host and port and nothing behind, such as"
                             + " \"http://node1.example.com:3000\"");
         }
     }
 
     /** Nodes find each other by URIs, in which not every name that a name server knows may stand. */
-    private static void requireUsable(String key, Optional<NodeAddress> given, Configuration c, Checks checks) {
-        given.filter(address -> c.flag("RaftEnabled") && !address.isWildcard() && !isHostOfUri(address))
+    private static void requireUsable(Key<?> key, Optional<NodeAddress> given, Configuration c, Checks checks) {
+        given.filter(address -> c.get(RaftKeys.RAFT_ENABLED) && !address.isWildcard() && !isHostOfUri(address))
                 .ifPresent(address -> checks.refuse(
                         key,
                         key + " has the host \"" + address.host()
@@ -93,12 +103,12 @@ final class AddressChecks {
         }
     }
 
-    private static void requireListenAddress(String key, Configuration c, Checks checks) {
-        Matcher address = HOST_PORT.matcher(c.text(key));
+    private static void requireListenAddress(Key<String> key, Configuration c, Checks checks) {
+        Matcher address = HOST_PORT.matcher(c.get(key));
         if (!address.matches() || !isPort(address.group(1))) {
             checks.refuse(
                     key,
-                    key + " is \"" + c.text(key) + "\"; expected [host]:port, such as \":3000\" or \"127.0.0.1:3000\"");
+                    key + " is \"" + c.get(key) + "\"; expected [host]:port, such as \":3000\" or \"127.0.0.1:3000\"");
         }
     }
 

@@ -1,5 +1,6 @@
 package io.quorate.config;
 
+import io.quorate.settings.Key;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
@@ -38,25 +39,26 @@ final class Checks {
      * @param key the key to be changed
      * @param others further keys the message is about; nothing is said when the value of one was refused before
      */
-    void refuse(String key, String message, String... others) {
+    void refuse(Key<?> key, String message, Key<?>... others) {
         if (isOpen(key, others)) {
-            findings.error(placeOf(key, others), key, message);
+            findings.error(placeOf(key, others), key.name(), message);
         }
     }
 
     /** A warning; see {@link #refuse}. */
-    void warn(String key, String message, String... others) {
+    void warn(Key<?> key, String message, Key<?>... others) {
         if (isOpen(key, others)) {
-            findings.warning(placeOf(key, others), key, message);
+            findings.warning(placeOf(key, others), key.name(), message);
         }
     }
 
-    private boolean isOpen(String key, String... others) {
-        return !findings.isRefused(key) && Arrays.stream(others).noneMatch(findings::isRefused);
+    private boolean isOpen(Key<?> key, Key<?>... others) {
+        return !findings.isRefused(key.name())
+                && Arrays.stream(others).map(Key::name).noneMatch(findings::isRefused);
     }
 
     /** The key's own place, or that of the key that makes its default wrong. */
-    private Optional<Place> placeOf(String key, String... others) {
+    private Optional<Place> placeOf(Key<?> key, Key<?>... others) {
         return configuration
                 .place(key)
                 .or(() -> Arrays.stream(others)

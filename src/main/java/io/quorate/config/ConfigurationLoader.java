@@ -1,8 +1,8 @@
 package io.quorate.config;
 
-import io.quorate.config.catalogue.Catalogue;
-import io.quorate.config.catalogue.Key;
-import io.quorate.config.catalogue.Status;
+import io.quorate.settings.Catalogue;
+import io.quorate.settings.Key;
+import io.quorate.settings.Status;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
@@ -75,16 +75,16 @@ public final class ConfigurationLoader {
     }
 
     private static void noteUnimplemented(Configuration given, Findings findings) {
-        List<Key> keys = given.given().stream()
-                .map(Catalogue::get)
+        List<Key<?>> keys = given.given().stream()
+                .<Key<?>>map(Catalogue::get)
                 .filter(key -> key.status() instanceof Status.NotYet)
-                .filter(key -> !given.value(key.name()).equals(key.initial()))
+                .filter(key -> !given.get(key).equals(key.initial()))
                 .toList();
-        for (Key key : keys) {
+        for (Key<?> key : keys) {
             ((Status.NotYet) key.status())
                     .meanwhile()
                     .ifPresent(instead -> findings.warning(
-                            given.place(key.name()), key.name(), key.name() + " is not implemented yet: " + instead));
+                            given.place(key), key.name(), key.name() + " is not implemented yet: " + instead));
         }
         if (!keys.isEmpty()) {
             findings.warning(

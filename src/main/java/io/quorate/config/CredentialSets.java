@@ -1,14 +1,13 @@
 package io.quorate.config;
 
 import io.quorate.mysql.Accounts.Account;
+import io.quorate.settings.TopologyKeys;
 import java.nio.file.Path;
 import java.util.Map;
 import java.util.TreeMap;
 
 /** The accounts that policies name: {@code CredentialSets} says in which file each stands. */
 public final class CredentialSets {
-
-    static final String KEY = "CredentialSets";
 
     private CredentialSets() {}
 
@@ -20,7 +19,7 @@ public final class CredentialSets {
      */
     public static Map<String, Account> accounts(Configuration c) {
         Map<String, Account> accounts = new TreeMap<>();
-        c.mapping(KEY).forEach((name, file) -> accounts.put(name, account(c, name, file)));
+        c.get(TopologyKeys.CREDENTIAL_SETS).forEach((name, file) -> accounts.put(name, account(c, name, file)));
         return accounts;
     }
 
@@ -28,11 +27,11 @@ public final class CredentialSets {
         try {
             CredentialsFile.Credentials read = CredentialsFile.read(Path.of(file));
             return new Account(
-                    read.user().orElseGet(() -> c.text("MySQLTopologyUser")),
-                    read.password().orElseGet(() -> c.secret("MySQLTopologyPassword")));
+                    read.user().orElseGet(() -> c.get(TopologyKeys.MYSQL_TOPOLOGY_USER)),
+                    read.password().orElseGet(() -> c.get(TopologyKeys.MYSQL_TOPOLOGY_PASSWORD)));
         } catch (CredentialsFile.Unusable e) {
             throw new IllegalArgumentException(
-                    KEY + ": the file " + file + " of \"" + name + "\" cannot be used: " + e.getMessage(), e);
+                    "CredentialSets: the file " + file + " of \"" + name + "\" cannot be used: " + e.getMessage(), e);
         }
     }
 }

@@ -1,7 +1,9 @@
 package io.quorate.config;
 
-import io.quorate.config.catalogue.Catalogue;
 import io.quorate.model.Secret;
+import io.quorate.settings.BackendKeys;
+import io.quorate.settings.Key;
+import io.quorate.settings.TopologyKeys;
 import java.nio.file.InvalidPathException;
 import java.nio.file.Path;
 import java.util.Collections;
@@ -23,34 +25,42 @@ final class CredentialsStep {
     }
 
     Configuration apply(Configuration given) {
-        return sets(apply(apply(given, "MySQLOrchestrator"), "MySQLTopology"));
+        Configuration backend = apply(
+                given,
+                BackendKeys.MYSQL_ORCHESTRATOR_CREDENTIALS_CONFIG_FILE,
+                BackendKeys.MYSQL_ORCHESTRATOR_USER,
+                BackendKeys.MYSQL_ORCHESTRATOR_PASSWORD);
+        return sets(apply(
+                backend,
+                TopologyKeys.MYSQL_TOPOLOGY_CREDENTIALS_CONFIG_FILE,
+                TopologyKeys.MYSQL_TOPOLOGY_USER,
+                TopologyKeys.MYSQL_TOPOLOGY_PASSWORD));
     }
 
     /** Reads each file once, so that a bad one is told at once; its place does not depend on the directory any more. */
     private Configuration sets(Configuration given) {
         Map<String, String> files = new LinkedHashMap<>();
-        given.mapping(CredentialSets.KEY).forEach((name, text) -> {
+        given.get(TopologyKeys.CREDENTIAL_SETS).forEach((name, text) -> {
             try {
                 Path file = surroundings.workingDirectory().resolve(Path.of(text));
                 CredentialsFile.read(file);
                 files.put(name, file.toString());
             } catch (CredentialsFile.Unusable | InvalidPathException e) {
                 findings.error(
-                        given.place(CredentialSets.KEY),
-                        CredentialSets.KEY,
-                        CredentialSets.KEY + ": the file " + text + " of \"" + name + "\" cannot be used: "
+                        given.place(TopologyKeys.CREDENTIAL_SETS),
+                        TopologyKeys.CREDENTIAL_SETS.name(),
+                        TopologyKeys.CREDENTIAL_SETS + ": the file " + text + " of \"" + name + "\" cannot be used: "
                                 + reason(e));
             }
         });
-        return files.isEmpty() ? given : given.with(CredentialSets.KEY, Collections.unmodifiableMap(files));
+        return files.isEmpty() ? given : given.with(TopologyKeys.CREDENTIAL_SETS, Collections.unmodifiableMap(files));
     }
 
     private static String reason(Exception e) {
         return e instanceof CredentialsFile.Unusable ? String.valueOf(e.getMessage()) : "this is no file name";
     }
 
-    private Configuration apply(Configuration given, String prefix) {
-        String key = prefix + "CredentialsConfigFile";
+    private Configuration apply(Configuration given, Key<String> key, Key<String> userKey, Key<Secret> passwordKey) {
         Optional<String> file = given.optionalText(key);
         if (file.isEmpty()) {
             return given;
@@ -61,24 +71,25 @@ final class CredentialsStep {
                     CredentialsFile.read(surroundings.workingDirectory().resolve(Path.of(file.get())));
             Configuration withUser = credentials
                     .user()
-                    .map(user -> given.withGiven(prefix + "User", user, place))
+                    .map(user -> given.withGiven(userKey, user, place))
                     .orElse(given);
             return credentials
                     .password()
-                    .map(password -> withPassword(withUser, prefix + "Password", password, place))
+                    .map(password -> withPassword(withUser, passwordKey, password, place))
                     .orElse(withUser);
         } catch (CredentialsFile.Unusable | InvalidPathException e) {
-            findings.error(Optional.of(place), key, key + ": the file " + file.get() + " cannot be used: " + reason(e));
+            findings.error(
+                    Optional.of(place), key.name(), key + ": the file " + file.get() + " cannot be used: " + reason(e));
             return given;
         }
     }
 
-    private Configuration withPassword(Configuration given, String key, Secret password, Place place) {
-        Substitution.Outcome outcome = reader.substitute(Catalogue.get(key), password.reveal());
+    private Configuration withPassword(Configuration given, Key<Secret> key, Secret password, Place place) {
+        Substitution.Outcome outcome = reader.substitute(key, password.reveal());
         outcome.errorWithoutText()
                 .ifPresent(reason ->
-                        findings.error(Optional.of(place), key, key + ", from the credentials file: " + reason));
-        outcome.warning().ifPresent(warning -> findings.warning(Optional.of(place), key, key + ": " + warning));
+                        findings.error(Optional.of(place), key.name(), key + ", from the credentials file: " + reason));
+        outcome.warning().ifPresent(warning -> findings.warning(Optional.of(place), key.name(), key + ": " + warning));
         return given.withGiven(key, Secret.of(outcome.text()), place);
     }
 }

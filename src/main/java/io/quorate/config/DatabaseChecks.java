@@ -1,6 +1,9 @@
 package io.quorate.config;
 
 import io.quorate.mysql.WriteTable;
+import io.quorate.settings.BackendKeys;
+import io.quorate.settings.Key;
+import io.quorate.settings.TopologyKeys;
 
 /** The own database, and what is shown to or written on databases that are watched. */
 final class DatabaseChecks {
@@ -8,40 +11,46 @@ final class DatabaseChecks {
     private DatabaseChecks() {}
 
     static void check(Configuration c, Checks checks) {
-        switch (c.text("BackendDB")) {
+        switch (c.get(BackendKeys.BACKEND_DB)) {
             case "sqlite" -> {
-                if (c.text("SQLite3DataFile").isEmpty()) {
+                if (c.get(BackendKeys.SQLITE3_DATA_FILE).isEmpty()) {
                     checks.refuse(
-                            "SQLite3DataFile",
+                            BackendKeys.SQLITE3_DATA_FILE,
                             "SQLite3DataFile is not set; BackendDB \"sqlite\" needs the name of a file, such as"
                                     + " \"/var/lib/quorate/quorate.db\"",
-                            "BackendDB");
+                            BackendKeys.BACKEND_DB);
                 }
             }
             case "mysql" -> {}
             default ->
                 checks.refuse(
-                        "BackendDB",
-                        "BackendDB is \"" + c.text("BackendDB") + "\"; expected \"sqlite\" (a file, nothing to install)"
-                                + " or \"mysql\"");
+                        BackendKeys.BACKEND_DB,
+                        "BackendDB is \"" + c.get(BackendKeys.BACKEND_DB)
+                                + "\"; expected \"sqlite\" (a file, nothing to install)" + " or \"mysql\"");
         }
-        if (WriteTable.parse(c.text("WriteProbeTable")).isEmpty()) {
+        if (WriteTable.parse(c.get(TopologyKeys.WRITE_PROBE_TABLE)).isEmpty()) {
             checks.refuse(
-                    "WriteProbeTable",
-                    "WriteProbeTable is \"" + c.text("WriteProbeTable")
+                    TopologyKeys.WRITE_PROBE_TABLE,
+                    "WriteProbeTable is \"" + c.get(TopologyKeys.WRITE_PROBE_TABLE)
                             + "\"; expected schema and table of letters, digits, _ and $, such as"
                             + " \"quorate.write_probe\"");
         }
-        for (String prefix : new String[] {"MySQLTopology", "MySQLOrchestrator"}) {
-            String key = prefix + "SSLPrivateKeyFile";
-            String certificate = prefix + "SSLCertFile";
-            if (c.text(key).isEmpty() != c.text(certificate).isEmpty()) {
-                checks.refuse(
-                        c.text(key).isEmpty() ? key : certificate,
-                        "of " + key + " and " + certificate + " only one is set; a client certificate needs both",
-                        key,
-                        certificate);
-            }
+        requireBoth(
+                TopologyKeys.MYSQL_TOPOLOGY_SSL_PRIVATE_KEY_FILE, TopologyKeys.MYSQL_TOPOLOGY_SSL_CERT_FILE, c, checks);
+        requireBoth(
+                BackendKeys.MYSQL_ORCHESTRATOR_SSL_PRIVATE_KEY_FILE,
+                BackendKeys.MYSQL_ORCHESTRATOR_SSL_CERT_FILE,
+                c,
+                checks);
+    }
+
+    private static void requireBoth(Key<String> key, Key<String> certificate, Configuration c, Checks checks) {
+        if (c.get(key).isEmpty() != c.get(certificate).isEmpty()) {
+            checks.refuse(
+                    c.get(key).isEmpty() ? key : certificate,
+                    "of " + key + " and " + certificate + " only one is set; a client certificate needs both",
+                    key,
+                    certificate);
         }
     }
 }

@@ -4,6 +4,9 @@ import io.quorate.hooks.HookForm;
 import io.quorate.hooks.HookPoint;
 import io.quorate.hooks.HookSettings;
 import io.quorate.hooks.Placeholder;
+import io.quorate.settings.Catalogue;
+import io.quorate.settings.HookKeys;
+import io.quorate.settings.Key;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -33,16 +36,16 @@ final class HookChecks {
 
     static void check(Configuration c, Checks checks) {
         for (HookPoint point : HookPoint.values()) {
-            check(point, c.hooks(point.key()), new Where(checks, point.key(), ""));
+            check(point, c.hooks(point), new Where(checks, Catalogue.get(point.key()), ""));
         }
-        c.hookSets("HookSets").forEach((name, set) -> {
-            Where where = new Where(checks, "HookSets", "HookSets, in \"" + name + "\": ");
+        c.hookSets().forEach((name, set) -> {
+            Where where = new Where(checks, HookKeys.HOOK_SETS, "HookSets, in \"" + name + "\": ");
             set.forEach((point, forms) -> check(point, forms, where));
         });
     }
 
     /** Where a list stands: by itself or in a set. Sentences name the list. */
-    private record Where(Checks checks, String key, String prefix) {
+    private record Where(Checks checks, Key<?> key, String prefix) {
 
         void refuse(String sentence) {
             checks.refuse(key, prefix + sentence);

@@ -1,50 +1,57 @@
 package io.quorate.config;
 
+import io.quorate.settings.HttpSecurityKeys;
+import io.quorate.settings.Key;
+import io.quorate.settings.ProcessKeys;
+
 /** What protects page and API, and where figures go. A protection asked for and not possible is an error. */
 final class HttpChecks {
 
     private HttpChecks() {}
 
     static void check(Configuration c, Checks checks) {
-        String method = c.text("AuthenticationMethod");
+        String method = c.get(HttpSecurityKeys.AUTHENTICATION_METHOD);
         if ((method.equals("basic") || method.equals("multi"))
-                && c.text("HTTPAuthUser").isEmpty()) {
+                && c.get(HttpSecurityKeys.HTTP_AUTH_USER).isEmpty()) {
             checks.refuse(
-                    "HTTPAuthUser",
+                    HttpSecurityKeys.HTTP_AUTH_USER,
                     "HTTPAuthUser is not set; AuthenticationMethod \"" + method + "\" needs an account",
-                    "AuthenticationMethod");
+                    HttpSecurityKeys.AUTHENTICATION_METHOD);
         }
-        if (c.flag("UseSSL")) {
-            required("SSLPrivateKeyFile", "UseSSL", c, checks);
-            required("SSLCertFile", "UseSSL", c, checks);
+        if (c.get(HttpSecurityKeys.USE_SSL)) {
+            required(HttpSecurityKeys.SSL_PRIVATE_KEY_FILE, HttpSecurityKeys.USE_SSL, c, checks);
+            required(HttpSecurityKeys.SSL_CERT_FILE, HttpSecurityKeys.USE_SSL, c, checks);
         }
-        if (c.flag("UseMutualTLS") && c.texts("SSLValidOUs").isEmpty()) {
+        if (c.get(HttpSecurityKeys.USE_MUTUAL_TLS)
+                && c.get(HttpSecurityKeys.SSL_VALID_OUS).isEmpty()) {
             checks.warn(
-                    "SSLValidOUs",
+                    HttpSecurityKeys.SSL_VALID_OUS,
                     "SSLValidOUs is empty, so UseMutualTLS lets nobody pass; name the units allowed",
-                    "UseMutualTLS");
+                    HttpSecurityKeys.USE_MUTUAL_TLS);
         }
-        if (!c.text("ListenSocket").isEmpty() && c.flag("UseSSL")) {
-            checks.warn("ListenSocket", "ListenSocket is set, which turns UseSSL off", "UseSSL");
+        if (!c.get(ProcessKeys.LISTEN_SOCKET).isEmpty() && c.get(HttpSecurityKeys.USE_SSL)) {
+            checks.warn(
+                    ProcessKeys.LISTEN_SOCKET, "ListenSocket is set, which turns UseSSL off", HttpSecurityKeys.USE_SSL);
         }
-        if (!c.text("GraphiteAddr").isEmpty() && c.text("GraphitePath").isEmpty()) {
+        if (!c.get(ProcessKeys.GRAPHITE_ADDR).isEmpty()
+                && c.get(ProcessKeys.GRAPHITE_PATH).isEmpty()) {
             checks.refuse(
-                    "GraphitePath",
+                    ProcessKeys.GRAPHITE_PATH,
                     "GraphitePath is not set; GraphiteAddr needs the prefix of the figures, such as"
                             + " \"quorate.{hostname}\"",
-                    "GraphiteAddr");
+                    ProcessKeys.GRAPHITE_ADDR);
         }
-        if (c.text("PrependMessagesWithOrcIdentity").equals("custom")
-                && c.text("CustomOrcIdentity").isEmpty()) {
+        if (c.get(ProcessKeys.PREPEND_MESSAGES_WITH_ORC_IDENTITY).equals("custom")
+                && c.get(ProcessKeys.CUSTOM_ORC_IDENTITY).isEmpty()) {
             checks.refuse(
-                    "CustomOrcIdentity",
+                    ProcessKeys.CUSTOM_ORC_IDENTITY,
                     "CustomOrcIdentity is not set; PrependMessagesWithOrcIdentity \"custom\" needs it",
-                    "PrependMessagesWithOrcIdentity");
+                    ProcessKeys.PREPEND_MESSAGES_WITH_ORC_IDENTITY);
         }
     }
 
-    private static void required(String key, String because, Configuration c, Checks checks) {
-        if (c.text(key).isEmpty()) {
+    private static void required(Key<String> key, Key<?> because, Configuration c, Checks checks) {
+        if (c.get(key).isEmpty()) {
             checks.refuse(key, key + " is not set; " + because + " needs it", because);
         }
     }

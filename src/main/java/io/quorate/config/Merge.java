@@ -1,11 +1,11 @@
 package io.quorate.config;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import io.quorate.config.catalogue.Catalogue;
-import io.quorate.config.catalogue.Key;
-import io.quorate.config.catalogue.KeyType;
-import io.quorate.config.catalogue.Status;
 import io.quorate.model.Secret;
+import io.quorate.settings.Catalogue;
+import io.quorate.settings.Key;
+import io.quorate.settings.KeyType;
+import io.quorate.settings.Status;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.LinkedHashMap;
@@ -41,7 +41,7 @@ final class Merge {
     }
 
     /** A value with the name it was given under. */
-    private record Given(Key key, Object value, Place place) {
+    private record Given(Key<?> key, Object value, Place place) {
 
         /** The value old programs took for "not given". */
         boolean isNothing() {
@@ -87,10 +87,10 @@ final class Merge {
         return name.startsWith("_") || name.startsWith("//") || name.startsWith("#");
     }
 
-    private Optional<Key> known(SourceFile.Entry entry) {
+    private Optional<Key<?>> known(SourceFile.Entry entry) {
         String name = entry.name();
         Optional<Place> place = Optional.of(entry.place());
-        Optional<Key> known = Catalogue.findIgnoringCase(name);
+        Optional<Key<?>> known = Catalogue.findIgnoringCase(name);
         if (known.isEmpty()) {
             findings.warning(
                     place,
@@ -101,7 +101,7 @@ final class Merge {
                                     .orElse("; it has no effect"));
             return known;
         }
-        Key key = known.get();
+        Key<?> key = known.get();
         if (!key.name().equals(name) && !(key.status() instanceof Status.NoMeaning)) {
             findings.warning(place, key.name(), name + " is read as " + key.name() + "; write it that way");
         }
@@ -112,7 +112,7 @@ final class Merge {
         return known;
     }
 
-    private Optional<Given> read(Key key, SourceFile.Entry entry) {
+    private Optional<Given> read(Key<?> key, SourceFile.Entry entry) {
         JsonNode node = entry.value();
         if (!node.isNull()) {
             return reader.read(key, entry).map(value -> new Given(key, value, entry.place()));

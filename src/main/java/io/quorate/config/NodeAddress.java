@@ -1,5 +1,6 @@
 package io.quorate.config;
 
+import io.quorate.settings.HostPattern;
 import java.net.InetAddress;
 import java.net.UnknownHostException;
 import java.util.Locale;

@@ -1,5 +1,10 @@
 package io.quorate.config;
 
+import io.quorate.settings.BackendKeys;
+import io.quorate.settings.HttpSecurityKeys;
+import io.quorate.settings.Key;
+import io.quorate.settings.RaftKeys;
+import io.quorate.settings.RecoveryKeys;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Collectors;
@@ -11,16 +16,16 @@ final class NodeChecks {
 
     static void check(Configuration c, Checks checks) {
         modes(c, checks);
-        if (!c.flag("RaftEnabled")) {
+        if (!c.get(RaftKeys.RAFT_ENABLED)) {
             return;
         }
-        required("RaftDataDir", "a directory, such as \"/var/lib/quorate\"", c, checks);
-        required("RaftBind", "the address for the other nodes, such as \"10.0.0.1:10008\"", c, checks);
+        required(RaftKeys.RAFT_DATA_DIR, "a directory, such as \"/var/lib/quorate\"", c, checks);
+        required(RaftKeys.RAFT_BIND, "the address for the other nodes, such as \"10.0.0.1:10008\"", c, checks);
         tls(c, checks);
         times(c, checks);
-        Optional<NodeAddress> own = address(c.text("RaftAdvertise"), c);
-        List<NodeAddress> nodes = c.texts("RaftNodes").stream()
-                .flatMap(node -> NodeAddress.ofEntry(node, c.integer("DefaultRaftPort")).stream())
+        Optional<NodeAddress> own = address(c.get(RaftKeys.RAFT_ADVERTISE), c);
+        List<NodeAddress> nodes = c.get(RaftKeys.RAFT_NODES).stream()
+                .flatMap(node -> NodeAddress.ofEntry(node, c.get(RaftKeys.DEFAULT_RAFT_PORT)).stream())
                 .toList();
         own.ifPresent(advertised -> {
             advertised(advertised, nodes, c, checks);
@@ -32,35 +37,36 @@ final class NodeChecks {
 
     private static void advertised(NodeAddress own, List<NodeAddress> nodes, Configuration c, Checks checks) {
         if (own.isWildcard()) {
-            boolean isBind = address(c.text("RaftBind"), c).filter(own::equals).isPresent();
-            String key = isBind ? "RaftBind" : "RaftAdvertise";
+            boolean isBind =
+                    address(c.get(RaftKeys.RAFT_BIND), c).filter(own::equals).isPresent();
+            Key<String> key = isBind ? RaftKeys.RAFT_BIND : RaftKeys.RAFT_ADVERTISE;
             checks.refuse(
-                    "RaftAdvertise",
-                    key + " is \"" + c.text(key) + "\", to which nobody can connect; RaftAdvertise must name"
+                    RaftKeys.RAFT_ADVERTISE,
+                    key + " is \"" + c.get(key) + "\", to which nobody can connect; RaftAdvertise must name"
                             + " the address at which the others reach this node",
-                    "RaftBind");
+                    RaftKeys.RAFT_BIND);
         } else if (!nodes.isEmpty() && !nodes.contains(own)) {
             checks.warn(
-                    "RaftNodes",
+                    RaftKeys.RAFT_NODES,
                     "RaftNodes does not list this node, " + own + " (RaftAdvertise); expected all nodes, in the same"
                             + " spelling",
-                    "RaftAdvertise",
-                    "RaftBind");
+                    RaftKeys.RAFT_ADVERTISE,
+                    RaftKeys.RAFT_BIND);
         } else if (own.isLoopback() && nodes.stream().anyMatch(node -> !node.isLoopback())) {
             checks.warn(
-                    "RaftAdvertise",
+                    RaftKeys.RAFT_ADVERTISE,
                     "RaftAdvertise is " + own + ", which nodes on other machines cannot reach",
-                    "RaftBind",
-                    "RaftNodes");
+                    RaftKeys.RAFT_BIND,
+                    RaftKeys.RAFT_NODES);
         }
     }
 
     /** The others must know this node by the name it has. */
     private static void name(NodeAddress own, Configuration c, Checks checks) {
-        String id = c.text("NodeId");
+        String id = c.get(RaftKeys.NODE_ID);
         String expected = id.equals(own.toString()) ? own.toString() : id + "@" + own;
-        List<String> entries = c.texts("RaftNodes").stream()
-                .filter(entry -> NodeAddress.ofEntry(entry, c.integer("DefaultRaftPort"))
+        List<String> entries = c.get(RaftKeys.RAFT_NODES).stream()
+                .filter(entry -> NodeAddress.ofEntry(entry, c.get(RaftKeys.DEFAULT_RAFT_PORT))
                         .filter(own::equals)
                         .isPresent())
                 .toList();
@@ -70,111 +76,113 @@ final class NodeChecks {
                         : entry.substring(0, entry.indexOf('@')).equals(id));
         if (!agrees) {
             checks.refuse(
-                    "RaftNodes",
+                    RaftKeys.RAFT_NODES,
                     "RaftNodes has \"" + entries.get(0) + "\" for this node, whose NodeId is \"" + id
                             + "\"; expected \"" + expected + "\", on all nodes",
-                    "NodeId",
-                    "RaftAdvertise");
+                    RaftKeys.NODE_ID,
+                    RaftKeys.RAFT_ADVERTISE);
         }
     }
 
     private static void ports(NodeAddress own, List<NodeAddress> nodes, Checks checks) {
         if (own.port() == 0 || nodes.stream().anyMatch(node -> node.port() == 0)) {
             checks.refuse(
-                    "DefaultRaftPort",
+                    RaftKeys.DEFAULT_RAFT_PORT,
                     "DefaultRaftPort is 0, so that "
-                            + (own.port() == 0 ? own + " (RaftAdvertise)" : "RaftNodes")
+                            + (own.port() == 0 ? own + " (RaftAdvertise)" : RaftKeys.RAFT_NODES)
                             + " must give ports; expected host:port",
-                    "RaftAdvertise",
-                    "RaftNodes");
+                    RaftKeys.RAFT_ADVERTISE,
+                    RaftKeys.RAFT_NODES);
         }
     }
 
     private static void list(List<NodeAddress> nodes, Checks checks) {
         if (nodes.stream().distinct().count() < nodes.size()) {
             checks.refuse(
-                    "RaftNodes",
+                    RaftKeys.RAFT_NODES,
                     "RaftNodes lists a node twice: "
                             + nodes.stream().map(NodeAddress::toString).collect(Collectors.joining(", ")));
         } else if (nodes.size() > 1 && nodes.size() % 2 == 0) {
             checks.warn(
-                    "RaftNodes",
+                    RaftKeys.RAFT_NODES,
                     "RaftNodes lists " + nodes.size() + " nodes; an odd number survives as many failures with one node"
                             + " less");
         }
     }
 
     private static void times(Configuration c, Checks checks) {
-        int election = c.integer("RaftElectionTimeoutMillis");
-        int heartbeat = c.integer("RaftHeartbeatMillis");
+        int election = c.get(RaftKeys.RAFT_ELECTION_TIMEOUT_MILLIS);
+        int heartbeat = c.get(RaftKeys.RAFT_HEARTBEAT_MILLIS);
         if (heartbeat * 4L > election) {
             checks.refuse(
-                    "RaftHeartbeatMillis",
+                    RaftKeys.RAFT_HEARTBEAT_MILLIS,
                     "RaftHeartbeatMillis is " + heartbeat + " while RaftElectionTimeoutMillis is " + election
                             + "; expected a quarter of it at most, or 0 for a tenth",
-                    "RaftElectionTimeoutMillis");
+                    RaftKeys.RAFT_ELECTION_TIMEOUT_MILLIS);
         }
     }
 
     private static void modes(Configuration c, Checks checks) {
-        String mode = c.text("LogMode");
-        if (mode.equals("raft") != c.flag("RaftEnabled")) {
+        String mode = c.get(RaftKeys.LOG_MODE);
+        if (mode.equals("raft") != c.get(RaftKeys.RAFT_ENABLED)) {
             checks.refuse(
-                    "LogMode",
-                    "LogMode is \"" + mode + "\" while RaftEnabled is " + c.flag("RaftEnabled")
+                    RaftKeys.LOG_MODE,
+                    "LogMode is \"" + mode + "\" while RaftEnabled is " + c.get(RaftKeys.RAFT_ENABLED)
                             + "; expected \"auto\", or one of the two changed",
-                    "RaftEnabled");
+                    RaftKeys.RAFT_ENABLED);
         }
         if (mode.equals("shared")) {
             shared(c, checks);
         }
-        if (c.text("ProbeAssignment").equals("shared")
-                && c.text("FailureAgreement").equals("leader")) {
+        if (c.get(RaftKeys.PROBE_ASSIGNMENT).equals("shared")
+                && c.get(RecoveryKeys.FAILURE_AGREEMENT).equals("leader")) {
             checks.warn(
-                    "ProbeAssignment",
+                    RaftKeys.PROBE_ASSIGNMENT,
                     "ProbeAssignment is \"shared\" while FailureAgreement is \"leader\": one node's own view decides,"
                             + " with what others tell of replicas; \"quorum\" is safer",
-                    "FailureAgreement");
+                    RecoveryKeys.FAILURE_AGREEMENT);
         }
     }
 
     private static void shared(Configuration c, Checks checks) {
-        if (c.text("BackendDB").equals("sqlite")) {
+        if (c.get(BackendKeys.BACKEND_DB).equals("sqlite")) {
             checks.refuse(
-                    "LogMode",
+                    RaftKeys.LOG_MODE,
                     "LogMode is \"shared\" while BackendDB is \"sqlite\"; a file cannot be shared by several nodes",
-                    "BackendDB");
+                    BackendKeys.BACKEND_DB);
         } else {
             checks.warn(
-                    "LogMode",
+                    RaftKeys.LOG_MODE,
                     "LogMode is \"shared\", which is not implemented yet: this node acts alone, so do not start a second"
                             + " one for the same servers");
         }
     }
 
     private static void tls(Configuration c, Checks checks) {
-        if (!c.flag("RaftTLSEnabled")) {
+        if (!c.get(RaftKeys.RAFT_TLS_ENABLED)) {
             return;
         }
-        for (String part : List.of("PrivateKeyFile", "CertFile", "CAFile")) {
-            String key = "RaftTLS" + part;
-            String other = "SSL" + part;
-            if (c.text(key).isEmpty() && c.text(other).isEmpty()) {
-                checks.refuse(
-                        key,
-                        key + " is not set, nor is " + other + "; RaftTLSEnabled needs one of them",
-                        "RaftTLSEnabled");
-            }
+        requireEither(RaftKeys.RAFT_TLS_PRIVATE_KEY_FILE, HttpSecurityKeys.SSL_PRIVATE_KEY_FILE, c, checks);
+        requireEither(RaftKeys.RAFT_TLS_CERT_FILE, HttpSecurityKeys.SSL_CERT_FILE, c, checks);
+        requireEither(RaftKeys.RAFT_TLS_CA_FILE, HttpSecurityKeys.SSL_CA_FILE, c, checks);
+    }
+
+    private static void requireEither(Key<String> key, Key<String> other, Configuration c, Checks checks) {
+        if (c.get(key).isEmpty() && c.get(other).isEmpty()) {
+            checks.refuse(
+                    key,
+                    key + " is not set, nor is " + other + "; RaftTLSEnabled needs one of them",
+                    RaftKeys.RAFT_TLS_ENABLED);
         }
     }
 
-    private static void required(String key, String example, Configuration c, Checks checks) {
-        if (c.text(key).isEmpty()) {
-            checks.refuse(key, key + " is not set; RaftEnabled needs " + example, "RaftEnabled");
+    private static void required(Key<String> key, String example, Configuration c, Checks checks) {
+        if (c.get(key).isEmpty()) {
+            checks.refuse(key, key + " is not set; RaftEnabled needs " + example, RaftKeys.RAFT_ENABLED);
         }
     }
 
     private static Optional<NodeAddress> address(String text, Configuration c) {
-        return NodeAddress.parse(text, c.integer("DefaultRaftPort"));
+        return NodeAddress.parse(text, c.get(RaftKeys.DEFAULT_RAFT_PORT));
     }
 }

@@ -1,5 +1,16 @@
 package io.quorate.config;
 
+import io.quorate.settings.BackendKeys;
+import io.quorate.settings.ClassificationKeys;
+import io.quorate.settings.DiscoveryKeys;
+import io.quorate.settings.HttpSecurityKeys;
+import io.quorate.settings.Key;
+import io.quorate.settings.ProcessKeys;
+import io.quorate.settings.PseudoGtidKeys;
+import io.quorate.settings.PublishingKeys;
+import io.quorate.settings.RaftKeys;
+import io.quorate.settings.RecoveryKeys;
+import io.quorate.settings.TopologyKeys;
 import java.time.Duration;
 import java.util.List;
 import java.util.Locale;
@@ -41,26 +52,26 @@ final class Normalization {
     }
 
     private static Configuration backend(Configuration c) {
-        String kind = c.text("BackendDB").toLowerCase(Locale.ROOT);
+        String kind = c.get(BackendKeys.BACKEND_DB).toLowerCase(Locale.ROOT);
         if (kind.contains("sqlite")) {
-            return c.with("BackendDB", "sqlite");
+            return c.with(BackendKeys.BACKEND_DB, "sqlite");
         }
-        return kind.isEmpty() || kind.equals("mysql") ? c.with("BackendDB", "mysql") : c;
+        return kind.isEmpty() || kind.equals("mysql") ? c.with(BackendKeys.BACKEND_DB, "mysql") : c;
     }
 
     private static Configuration nodes(Configuration c) {
         Configuration result = c;
-        if (c.text("RaftAdvertise").isEmpty()) {
-            result = result.with("RaftAdvertise", c.text("RaftBind"));
+        if (c.get(RaftKeys.RAFT_ADVERTISE).isEmpty()) {
+            result = result.with(RaftKeys.RAFT_ADVERTISE, c.get(RaftKeys.RAFT_BIND));
         }
-        if (c.text("LogMode").equals("auto")) {
-            result = result.with("LogMode", c.flag("RaftEnabled") ? "raft" : "single");
+        if (c.get(RaftKeys.LOG_MODE).equals("auto")) {
+            result = result.with(RaftKeys.LOG_MODE, c.get(RaftKeys.RAFT_ENABLED) ? "raft" : "single");
         }
-        if (c.text("NodeId").isEmpty() && c.flag("RaftEnabled")) {
-            String advertised = result.text("RaftAdvertise");
+        if (c.get(RaftKeys.NODE_ID).isEmpty() && c.get(RaftKeys.RAFT_ENABLED)) {
+            String advertised = result.get(RaftKeys.RAFT_ADVERTISE);
             result = result.with(
-                    "NodeId",
-                    NodeAddress.parse(advertised, c.integer("DefaultRaftPort"))
+                    RaftKeys.NODE_ID,
+                    NodeAddress.parse(advertised, c.get(RaftKeys.DEFAULT_RAFT_PORT))
                             .map(NodeAddress::toString)
                             .orElse(advertised));
         }
@@ -68,62 +79,72 @@ final class Normalization {
     }
 
     private static Configuration paths(Configuration c) {
-        String prefix = c.text("URLPrefix").replaceAll("^/+|/+$", "");
-        String keys = c.text("KVClusterMasterPrefix");
-        return c.with("URLPrefix", prefix.isEmpty() ? "" : "/" + prefix)
-                .with("KVClusterMasterPrefix", keys.equals("/") ? keys : keys.replaceAll("/+$", "") + "/")
+        String prefix = c.get(ProcessKeys.URL_PREFIX).replaceAll("^/+|/+$", "");
+        String keys = c.get(PublishingKeys.KV_CLUSTER_MASTER_PREFIX);
+        return c.with(ProcessKeys.URL_PREFIX, prefix.isEmpty() ? "" : "/" + prefix)
+                .with(
+                        PublishingKeys.KV_CLUSTER_MASTER_PREFIX,
+                        keys.equals("/") ? keys : keys.replaceAll("/+$", "") + "/")
                 // A slash at the end is no path to a person, though it is one to a parser of addresses.
-                .with("HTTPAdvertise", c.text("HTTPAdvertise").replaceAll("/$", ""));
+                .with(RaftKeys.HTTP_ADVERTISE, c.get(RaftKeys.HTTP_ADVERTISE).replaceAll("/$", ""));
     }
 
     private static Configuration words(Configuration c) {
-        String own = switch (c.text("MySQLHostnameResolveMethod")) {
+        String own = switch (c.get(DiscoveryKeys.MYSQL_HOSTNAME_RESOLVE_METHOD)) {
             case "default", "hostname" -> "@@hostname";
             case "report_host" -> "@@report_host";
             case "" -> "none";
-            default -> c.text("MySQLHostnameResolveMethod");
+            default -> c.get(DiscoveryKeys.MYSQL_HOSTNAME_RESOLVE_METHOD);
         };
-        return c.with("MySQLHostnameResolveMethod", own)
+        return c.with(DiscoveryKeys.MYSQL_HOSTNAME_RESOLVE_METHOD, own)
                 .with(
-                        "HostnameResolveMethod",
-                        c.optionalText("HostnameResolveMethod").orElse("default"))
+                        DiscoveryKeys.HOSTNAME_RESOLVE_METHOD,
+                        c.optionalText(DiscoveryKeys.HOSTNAME_RESOLVE_METHOD).orElse("default"))
                 .with(
-                        "AuthenticationMethod",
-                        c.text("AuthenticationMethod").equals("none") ? "" : c.text("AuthenticationMethod"))
-                .with(
-                        "PrependMessagesWithOrcIdentity",
-                        c.text("PrependMessagesWithOrcIdentity").equals("none")
+                        HttpSecurityKeys.AUTHENTICATION_METHOD,
+                        c.get(HttpSecurityKeys.AUTHENTICATION_METHOD).equals("none")
                                 ? ""
-                                : c.text("PrependMessagesWithOrcIdentity"))
-                .with("ConsulKVStoreProvider", c.text("ConsulKVStoreProvider").replace('_', '-'));
+                                : c.get(HttpSecurityKeys.AUTHENTICATION_METHOD))
+                .with(
+                        ProcessKeys.PREPEND_MESSAGES_WITH_ORC_IDENTITY,
+                        c.get(ProcessKeys.PREPEND_MESSAGES_WITH_ORC_IDENTITY).equals("none")
+                                ? ""
+                                : c.get(ProcessKeys.PREPEND_MESSAGES_WITH_ORC_IDENTITY))
+                .with(
+                        PublishingKeys.CONSUL_KV_STORE_PROVIDER,
+                        c.get(PublishingKeys.CONSUL_KV_STORE_PROVIDER).replace('_', '-'));
     }
 
     private static Configuration pseudoGtid(Configuration c) {
-        return c.flag("AutoPseudoGTID")
-                ? c.with("PseudoGTIDPattern", "drop view if exists `_pseudo_gtid_`")
-                        .with("PseudoGTIDPatternIsFixedSubstring", true)
-                        .with("PseudoGTIDMonotonicHint", "asc:")
-                        .with("DetectPseudoGTIDQuery", "select 1")
+        return c.get(PseudoGtidKeys.AUTO_PSEUDO_GTID)
+                ? c.with(PseudoGtidKeys.PSEUDO_GTID_PATTERN, "drop view if exists `_pseudo_gtid_`")
+                        .with(PseudoGtidKeys.PSEUDO_GTID_PATTERN_IS_FIXED_SUBSTRING, true)
+                        .with(PseudoGtidKeys.PSEUDO_GTID_MONOTONIC_HINT, "asc:")
+                        .with(PseudoGtidKeys.DETECT_PSEUDO_GTID_QUERY, "select 1")
                 : c;
     }
 
     private static Configuration times(Configuration c) {
-        Configuration result =
-                c.with("ExpiryHostnameResolvesMinutes", Math.max(1, c.integer("ExpiryHostnameResolvesMinutes")));
-        if (c.integer("ReasonableLockedSemiSyncMasterSeconds") == 0) {
+        Configuration result = c.with(
+                DiscoveryKeys.EXPIRY_HOSTNAME_RESOLVES_MINUTES,
+                Math.max(1, c.get(DiscoveryKeys.EXPIRY_HOSTNAME_RESOLVES_MINUTES)));
+        if (c.get(RecoveryKeys.REASONABLE_LOCKED_SEMI_SYNC_MASTER_SECONDS) == 0) {
             // A negative lag limit means that any lag is a problem; a length of time cannot be negative.
             result = result.with(
-                    "ReasonableLockedSemiSyncMasterSeconds", Math.max(0, c.integer("ReasonableReplicationLagSeconds")));
+                    RecoveryKeys.REASONABLE_LOCKED_SEMI_SYNC_MASTER_SECONDS,
+                    Math.max(0, c.get(ClassificationKeys.REASONABLE_REPLICATION_LAG_SECONDS)));
         }
-        if (!c.isGiven("DeadInstancePollSecondsMax")) {
-            int longest = Math.max(c.integer("DeadInstancePollSecondsMax"), c.integer("InstancePollSeconds"));
-            result = result.with("DeadInstancePollSecondsMax", longest);
+        if (!c.isGiven(DiscoveryKeys.DEAD_INSTANCE_POLL_SECONDS_MAX)) {
+            int longest = Math.max(
+                    c.get(DiscoveryKeys.DEAD_INSTANCE_POLL_SECONDS_MAX), c.get(DiscoveryKeys.INSTANCE_POLL_SECONDS));
+            result = result.with(DiscoveryKeys.DEAD_INSTANCE_POLL_SECONDS_MAX, longest);
         }
-        if (c.integer("ProbeTimeoutSeconds") == 0) {
-            Duration sum = c.duration("MySQLConnectTimeoutSeconds")
-                    .plus(c.duration("MySQLDiscoveryReadTimeoutSeconds"))
+        if (c.get(TopologyKeys.PROBE_TIMEOUT_SECONDS) == 0) {
+            Duration sum = c.duration(BackendKeys.MYSQL_CONNECT_TIMEOUT_SECONDS)
+                    .plus(c.duration(TopologyKeys.MYSQL_DISCOVERY_READ_TIMEOUT_SECONDS))
                     .plusSeconds(PROBE_ALLOWANCE_SECONDS);
-            result = result.with("ProbeTimeoutSeconds", (int) Math.min(Integer.MAX_VALUE, sum.toSeconds()));
+            result =
+                    result.with(TopologyKeys.PROBE_TIMEOUT_SECONDS, (int) Math.min(Integer.MAX_VALUE, sum.toSeconds()));
         }
         return result;
     }
@@ -131,28 +152,31 @@ final class Normalization {
     /** ham4db writes the kind of server in front. */
     private static Configuration seeds(Configuration c) {
         return c.with(
-                "DiscoverySeeds",
-                c.texts("DiscoverySeeds").stream()
+                DiscoveryKeys.DISCOVERY_SEEDS,
+                c.get(DiscoveryKeys.DISCOVERY_SEEDS).stream()
                         .map(seed -> seed.replaceFirst("^mysql:(?=[^:]+:\\d+$)", ""))
                         .toList());
     }
 
     private Configuration consul(Configuration c) {
-        String key = "ConsulMaxKVsPerTransaction";
-        int given = c.integer(key);
+        Key<Integer> key = PublishingKeys.CONSUL_MAX_KVS_PER_TRANSACTION;
+        int given = c.get(key);
         int clamped = Math.min(LARGEST_CONSUL_BATCH, Math.max(LEAST_CONSUL_BATCH, given));
         if (clamped != given) {
             findings.warning(
-                    c.place(key), key, key + " is " + given + " and counts as " + clamped + "; expected 5 to 64");
+                    c.place(key),
+                    key.name(),
+                    key + " is " + given + " and counts as " + clamped + "; expected 5 to 64");
         }
-        Optional<String> agent = c.optionalText("ConsulAddress");
-        boolean spread = c.flag("ConsulCrossDataCenterDistribution");
+        Optional<String> agent = c.optionalText(PublishingKeys.CONSUL_ADDRESS);
+        boolean spread = c.get(PublishingKeys.CONSUL_CROSS_DATA_CENTER_DISTRIBUTION);
         if (spread && agent.isEmpty()) {
             findings.warning(
-                    c.place("ConsulCrossDataCenterDistribution"),
-                    "ConsulCrossDataCenterDistribution",
+                    c.place(PublishingKeys.CONSUL_CROSS_DATA_CENTER_DISTRIBUTION),
+                    PublishingKeys.CONSUL_CROSS_DATA_CENTER_DISTRIBUTION.name(),
                     "ConsulCrossDataCenterDistribution has no effect without ConsulAddress");
         }
-        return c.with(key, clamped).with("ConsulCrossDataCenterDistribution", spread && agent.isPresent());
+        return c.with(key, clamped)
+                .with(PublishingKeys.CONSUL_CROSS_DATA_CENTER_DISTRIBUTION, spread && agent.isPresent());
     }
 }

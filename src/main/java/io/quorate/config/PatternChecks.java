@@ -1,6 +1,9 @@
 package io.quorate.config;
 
 import io.quorate.model.UserPattern;
+import io.quorate.settings.ClassificationKeys;
+import io.quorate.settings.Key;
+import io.quorate.settings.PseudoGtidKeys;
 import java.util.List;
 import java.util.regex.PatternSyntaxException;
 
@@ -10,7 +13,10 @@ final class PatternChecks {
     private PatternChecks() {}
 
     static void check(Configuration c, Checks checks) {
-        for (String key : List.of("DataCenterPattern", "RegionPattern", "PhysicalEnvironmentPattern")) {
+        for (Key<String> key : List.of(
+                ClassificationKeys.DATA_CENTER_PATTERN,
+                ClassificationKeys.REGION_PATTERN,
+                ClassificationKeys.PHYSICAL_ENVIRONMENT_PATTERN)) {
             c.pattern(key)
                     .filter(pattern -> !pattern.hasGroup())
                     .ifPresent(pattern -> checks.refuse(
@@ -18,12 +24,12 @@ final class PatternChecks {
                             key + " has no group; put the part of the host name that counts in parentheses, as in"
                                     + " \"[.]([^.]+)[.]example[.]com\""));
         }
-        if (!c.flag("PseudoGTIDPatternIsFixedSubstring")) {
+        if (!c.get(PseudoGtidKeys.PSEUDO_GTID_PATTERN_IS_FIXED_SUBSTRING)) {
             try {
-                UserPattern.compileGo(c.text("PseudoGTIDPattern"));
+                UserPattern.compileGo(c.get(PseudoGtidKeys.PSEUDO_GTID_PATTERN));
             } catch (PatternSyntaxException e) {
                 checks.refuse(
-                        "PseudoGTIDPattern",
+                        PseudoGtidKeys.PSEUDO_GTID_PATTERN,
                         "PseudoGTIDPattern is not a regular expression: " + e.getDescription()
                                 + "; for plain text set PseudoGTIDPatternIsFixedSubstring");
             }

@@ -1,6 +1,7 @@
 package io.quorate.config;
 
 import io.quorate.kv.etcd.EtcdSettings;
+import io.quorate.settings.PublishingKeys;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.file.Files;
@@ -18,10 +19,11 @@ final class PublishingChecks {
     private PublishingChecks() {}
 
     static void check(Configuration c, Checks checks) {
-        if (c.optionalText("EtcdCertFile")
+        if (c.optionalText(PublishingKeys.ETCD_CERT_FILE)
                 .filter(PublishingChecks::hasCommonName)
                 .isPresent()) {
-            checks.warn("EtcdCertFile", "EtcdCertFile has a Common Name. " + EtcdSettings.COMMON_NAME_LIMIT);
+            checks.warn(
+                    PublishingKeys.ETCD_CERT_FILE, "EtcdCertFile has a Common Name. " + EtcdSettings.COMMON_NAME_LIMIT);
         }
     }
 

@@ -1,8 +1,8 @@
 package io.quorate.config;
 
-import io.quorate.config.catalogue.Catalogue;
-import io.quorate.config.catalogue.Key;
-import io.quorate.config.catalogue.Reload;
+import io.quorate.settings.Catalogue;
+import io.quorate.settings.Key;
+import io.quorate.settings.Reload;
 import java.util.ArrayList;
 import java.util.List;
 
@@ -46,18 +46,22 @@ public sealed interface Reconfiguration {
         Configuration next = fresh.configuration().get();
         List<String> effective = new ArrayList<>();
         List<String> needRestart = new ArrayList<>();
-        for (Key key : Catalogue.keys()) {
+        for (Key<?> key : Catalogue.keys()) {
             String name = key.name();
-            if (!key.isImplemented() || running.value(name).equals(next.value(name))) {
+            if (!key.isImplemented() || running.get(key).equals(next.get(key))) {
                 continue;
             }
             if (key.reload() == Reload.LIVE) {
                 effective.add(name);
             } else {
                 needRestart.add(name);
-                next = next.with(name, running.value(name));
+                next = keep(key, running, next);
             }
         }
         return new Accepted(next, effective, needRestart, fresh.findings());
+    }
+
+    private static <T> Configuration keep(Key<T> key, Configuration running, Configuration next) {
+        return next.with(key, running.get(key));
     }
 }

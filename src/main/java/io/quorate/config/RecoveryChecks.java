@@ -1,6 +1,12 @@
 package io.quorate.config;
 
+import io.quorate.settings.ClassificationKeys;
+import io.quorate.settings.HookKeys;
+import io.quorate.settings.Key;
+import io.quorate.settings.RecoveryKeys;
+import io.quorate.settings.TopologyKeys;
 import java.util.Arrays;
+import java.util.stream.Collectors;
 
 /** Contradictions among the keys of recovery, and keys that can do nothing for want of others. */
 final class RecoveryChecks {
@@ -9,54 +15,79 @@ final class RecoveryChecks {
 
     static void check(Configuration c, Checks checks) {
         checkWants(c, checks);
-        if (c.flag("FailMasterPromotionIfSQLThreadNotUpToDate")
-                && c.flag("DelayMasterPromotionIfSQLThreadNotUpToDate")) {
+        if (c.get(RecoveryKeys.FAIL_MASTER_PROMOTION_IF_SQL_THREAD_NOT_UP_TO_DATE)
+                && c.get(RecoveryKeys.DELAY_MASTER_PROMOTION_IF_SQL_THREAD_NOT_UP_TO_DATE)) {
             checks.refuse(
-                    "DelayMasterPromotionIfSQLThreadNotUpToDate",
+                    RecoveryKeys.DELAY_MASTER_PROMOTION_IF_SQL_THREAD_NOT_UP_TO_DATE,
                     "DelayMasterPromotionIfSQLThreadNotUpToDate and FailMasterPromotionIfSQLThreadNotUpToDate are both"
                             + " true; wait or give up, not both",
-                    "FailMasterPromotionIfSQLThreadNotUpToDate");
+                    RecoveryKeys.FAIL_MASTER_PROMOTION_IF_SQL_THREAD_NOT_UP_TO_DATE);
         }
-        if (c.integer("FailMasterPromotionOnLagMinutes") > 0
-                && c.text("ReplicationLagQuery").isEmpty()) {
+        if (c.get(RecoveryKeys.FAIL_MASTER_PROMOTION_ON_LAG_MINUTES) > 0
+                && c.get(ClassificationKeys.REPLICATION_LAG_QUERY).isEmpty()) {
             checks.refuse(
-                    "FailMasterPromotionOnLagMinutes",
-                    "FailMasterPromotionOnLagMinutes is " + c.integer("FailMasterPromotionOnLagMinutes")
+                    RecoveryKeys.FAIL_MASTER_PROMOTION_ON_LAG_MINUTES,
+                    "FailMasterPromotionOnLagMinutes is " + c.get(RecoveryKeys.FAIL_MASTER_PROMOTION_ON_LAG_MINUTES)
                             + " but ReplicationLagQuery is empty; a server whose source is dead cannot tell its lag"
                             + " without such a query",
-                    "ReplicationLagQuery");
+                    ClassificationKeys.REPLICATION_LAG_QUERY);
         }
-        if (c.flag("EnforceExactSemiSyncReplicas") && c.flag("RecoverLockedSemiSyncMaster")) {
+        if (c.get(RecoveryKeys.ENFORCE_EXACT_SEMI_SYNC_REPLICAS)
+                && c.get(RecoveryKeys.RECOVER_LOCKED_SEMI_SYNC_MASTER)) {
             checks.warn(
-                    "RecoverLockedSemiSyncMaster",
+                    RecoveryKeys.RECOVER_LOCKED_SEMI_SYNC_MASTER,
                     "RecoverLockedSemiSyncMaster has no effect beside EnforceExactSemiSyncReplicas, which includes it",
-                    "EnforceExactSemiSyncReplicas");
+                    RecoveryKeys.ENFORCE_EXACT_SEMI_SYNC_REPLICAS);
         }
-        if (c.text("ProcessesShellCommand").isBlank()) {
+        if (c.get(HookKeys.PROCESSES_SHELL_COMMAND).isBlank()) {
             checks.refuse(
-                    "ProcessesShellCommand",
+                    HookKeys.PROCESSES_SHELL_COMMAND,
                     "ProcessesShellCommand is empty; expected the shell that runs hooks, such as \"bash\"");
         }
     }
 
     /** Whoever sets one of these relies on it. */
     private static void checkWants(Configuration c, Checks checks) {
-        warnWithout(c, checks, "PreventCrossDataCenterMasterFailover", "DetectDataCenterQuery", "DataCenterPattern");
-        warnWithout(c, checks, "PreventCrossRegionMasterFailover", "DetectRegionQuery", "RegionPattern");
-        warnWithout(c, checks, "RecoverLockedSemiSyncMaster", "DetectSemiSyncEnforcedQuery");
-        warnWithout(c, checks, "EnforceExactSemiSyncReplicas", "DetectSemiSyncEnforcedQuery");
-        if (c.flag("ReplacePrimaryThatCannotWrite") && c.integer("WriteProbeSeconds") == 0) {
+        warnWithout(
+                c,
+                checks,
+                RecoveryKeys.PREVENT_CROSS_DATA_CENTER_MASTER_FAILOVER,
+                ClassificationKeys.DETECT_DATA_CENTER_QUERY,
+                ClassificationKeys.DATA_CENTER_PATTERN);
+        warnWithout(
+                c,
+                checks,
+                RecoveryKeys.PREVENT_CROSS_REGION_MASTER_FAILOVER,
+                ClassificationKeys.DETECT_REGION_QUERY,
+                ClassificationKeys.REGION_PATTERN);
+        warnWithout(
+                c,
+                checks,
+                RecoveryKeys.RECOVER_LOCKED_SEMI_SYNC_MASTER,
+                ClassificationKeys.DETECT_SEMI_SYNC_ENFORCED_QUERY);
+        warnWithout(
+                c,
+                checks,
+                RecoveryKeys.ENFORCE_EXACT_SEMI_SYNC_REPLICAS,
+                ClassificationKeys.DETECT_SEMI_SYNC_ENFORCED_QUERY);
+        if (c.get(RecoveryKeys.REPLACE_PRIMARY_THAT_CANNOT_WRITE) && c.get(TopologyKeys.WRITE_PROBE_SECONDS) == 0) {
             checks.warn(
-                    "ReplacePrimaryThatCannotWrite",
+                    RecoveryKeys.REPLACE_PRIMARY_THAT_CANNOT_WRITE,
                     "ReplacePrimaryThatCannotWrite has no effect without WriteProbeSeconds",
-                    "WriteProbeSeconds");
+                    TopologyKeys.WRITE_PROBE_SECONDS);
         }
     }
 
-    private static void warnWithout(Configuration c, Checks checks, String key, String... sources) {
-        if (c.flag(key)
-                && Arrays.stream(sources).allMatch(source -> c.text(source).isEmpty())) {
-            checks.warn(key, key + " has no effect without " + String.join(" or ", sources), sources);
+    @SafeVarargs
+    @SuppressWarnings("varargs") // the array is only read
+    private static void warnWithout(Configuration c, Checks checks, Key<Boolean> key, Key<String>... sources) {
+        if (c.get(key)
+                && Arrays.stream(sources).allMatch(source -> c.get(source).isEmpty())) {
+            checks.warn(
+                    key,
+                    key + " has no effect without "
+                            + Arrays.stream(sources).map(Key::name).collect(Collectors.joining(" or ")),
+                    sources);
         }
     }
 }

@@ -1,5 +1,11 @@
 package io.quorate.config;
 
+import io.quorate.settings.HttpSecurityKeys;
+import io.quorate.settings.Key;
+import io.quorate.settings.ProcessKeys;
+import io.quorate.settings.PublishingKeys;
+import io.quorate.settings.RaftKeys;
+import io.quorate.settings.TopologyKeys;
 import java.util.List;
 import java.util.stream.Stream;
 
@@ -26,110 +32,143 @@ public final class SecurityChecks {
     }
 
     private boolean methodIs(String... methods) {
-        return List.of(methods).contains(c.text("AuthenticationMethod"));
+        return List.of(methods).contains(c.get(HttpSecurityKeys.AUTHENTICATION_METHOD));
     }
 
     private void authentication() {
-        boolean hasUser = !c.text("HTTPAuthUser").isEmpty();
-        boolean hasPassword = !c.secret("HTTPAuthPassword").reveal().isEmpty();
+        boolean hasUser = !c.get(HttpSecurityKeys.HTTP_AUTH_USER).isEmpty();
+        boolean hasPassword =
+                !c.get(HttpSecurityKeys.HTTP_AUTH_PASSWORD).reveal().isEmpty();
         if (methodIs("", "none") && (hasUser || hasPassword)) {
             warn(
-                    hasUser ? "HTTPAuthUser" : "HTTPAuthPassword",
+                    hasUser ? HttpSecurityKeys.HTTP_AUTH_USER : HttpSecurityKeys.HTTP_AUTH_PASSWORD,
                     "has no effect, and the node asks for no password; set AuthenticationMethod to \"basic\"");
         }
         if (methodIs("basic", "multi", "token") && hasUser && !hasPassword) {
-            warn("HTTPAuthPassword", "is empty, so the user name alone grants write access; set a password");
+            warn(
+                    HttpSecurityKeys.HTTP_AUTH_PASSWORD,
+                    "is empty, so the user name alone grants write access; set a password");
         }
-        boolean allUsers = c.texts("PowerAuthUsers").contains("*");
-        boolean hasGroups = !c.texts("PowerAuthGroups").isEmpty();
+        boolean allUsers = c.get(HttpSecurityKeys.POWER_AUTH_USERS).contains("*");
+        boolean hasGroups = !c.get(HttpSecurityKeys.POWER_AUTH_GROUPS).isEmpty();
         if (!methodIs("proxy") && (!allUsers || hasGroups)) {
             warn(
-                    hasGroups ? "PowerAuthGroups" : "PowerAuthUsers",
+                    hasGroups ? HttpSecurityKeys.POWER_AUTH_GROUPS : HttpSecurityKeys.POWER_AUTH_USERS,
                     "restricts nothing unless AuthenticationMethod is \"proxy\"");
         } else if (allUsers && hasGroups) {
-            warn("PowerAuthGroups", "restricts nothing while PowerAuthUsers contains \"*\"; set PowerAuthUsers to []");
+            warn(
+                    HttpSecurityKeys.POWER_AUTH_GROUPS,
+                    "restricts nothing while PowerAuthUsers contains \"*\"; set PowerAuthUsers to []");
         }
     }
 
     private void https() {
-        if (!c.flag("UseSSL")) {
-            if (c.flag("UseMutualTLS")) {
-                warn("UseMutualTLS", "has no effect: the node serves plain HTTP and checks no certificate; set UseSSL");
+        if (!c.get(HttpSecurityKeys.USE_SSL)) {
+            if (c.get(HttpSecurityKeys.USE_MUTUAL_TLS)) {
+                warn(
+                        HttpSecurityKeys.USE_MUTUAL_TLS,
+                        "has no effect: the node serves plain HTTP and checks no certificate; set UseSSL");
             } else {
-                warnIfSet("is set, but the node serves plain HTTP; set UseSSL", "SSLCertFile", "SSLPrivateKeyFile");
+                warnIfSet(
+                        "is set, but the node serves plain HTTP; set UseSSL",
+                        HttpSecurityKeys.SSL_CERT_FILE,
+                        HttpSecurityKeys.SSL_PRIVATE_KEY_FILE);
             }
             return;
         }
-        if (c.flag("UseMutualTLS") && c.text("SSLCAFile").isEmpty()) {
-            warn("SSLCAFile", "is not set, so UseMutualTLS accepts every authority that Java trusts; name your own");
+        if (c.get(HttpSecurityKeys.USE_MUTUAL_TLS)
+                && c.get(HttpSecurityKeys.SSL_CA_FILE).isEmpty()) {
+            warn(
+                    HttpSecurityKeys.SSL_CA_FILE,
+                    "is not set, so UseMutualTLS accepts every authority that Java trusts; name your own");
         }
-        if (!c.flag("UseMutualTLS") && !c.texts("SSLValidOUs").isEmpty()) {
-            warn("SSLValidOUs", "has no effect: the node checks no client certificate; set UseMutualTLS");
+        if (!c.get(HttpSecurityKeys.USE_MUTUAL_TLS)
+                && !c.get(HttpSecurityKeys.SSL_VALID_OUS).isEmpty()) {
+            warn(
+                    HttpSecurityKeys.SSL_VALID_OUS,
+                    "has no effect: the node checks no client certificate; set UseMutualTLS");
         }
-        if (c.flag("SSLSkipVerify")) {
-            warn("SSLSkipVerify", "lets this node forward credentials to an unverified leader; use SSLCAFile instead");
+        if (c.get(HttpSecurityKeys.SSL_SKIP_VERIFY)) {
+            warn(
+                    HttpSecurityKeys.SSL_SKIP_VERIFY,
+                    "lets this node forward credentials to an unverified leader; use SSLCAFile instead");
         }
     }
 
     private void httpPort() {
-        String address = c.text("ListenAddress");
-        if (!c.text("ListenSocket").isEmpty() || isLoopback(address) || (c.flag("UseSSL") && c.flag("UseMutualTLS"))) {
+        String address = c.get(ProcessKeys.LISTEN_ADDRESS);
+        if (!c.get(ProcessKeys.LISTEN_SOCKET).isEmpty()
+                || isLoopback(address)
+                || (c.get(HttpSecurityKeys.USE_SSL) && c.get(HttpSecurityKeys.USE_MUTUAL_TLS))) {
             return;
         }
         String exposed = "\"" + address + "\" is reachable from other hosts, and any client can ";
         String remedy = ", or bind to 127.0.0.1 (docs/security.md)";
         if (methodIs("", "none", "oauth", "token", "multi")) {
-            boolean writes = methodIs("", "none") && !c.flag("ReadOnly");
+            boolean writes = methodIs("", "none") && !c.get(HttpSecurityKeys.READ_ONLY);
             warn(
-                    "ListenAddress",
+                    ProcessKeys.LISTEN_ADDRESS,
                     exposed + (writes ? "change" : "read")
                             + " topologies and keys without authentication; set AuthenticationMethod to \"basic\""
                             + remedy);
         } else if (methodIs("proxy")) {
             warn(
-                    "ListenAddress",
-                    exposed + "name itself in " + c.text("AuthUserHeader") + "; set UseMutualTLS" + remedy);
+                    ProcessKeys.LISTEN_ADDRESS,
+                    exposed + "name itself in " + c.get(HttpSecurityKeys.AUTH_USER_HEADER) + "; set UseMutualTLS"
+                            + remedy);
         }
-        if (methodIs("basic", "multi", "token") && !c.flag("UseSSL")) {
-            warn("UseSSL", "is off, so credentials cross the network unencrypted; turn it on" + remedy);
+        if (methodIs("basic", "multi", "token") && !c.get(HttpSecurityKeys.USE_SSL)) {
+            warn(HttpSecurityKeys.USE_SSL, "is off, so credentials cross the network unencrypted; turn it on" + remedy);
         }
     }
 
     private void origins() {
-        for (String origin : c.texts("HTTPAllowedOrigins")) {
+        for (String origin : c.get(HttpSecurityKeys.HTTP_ALLOWED_ORIGINS)) {
             if (origin.equals("*")) {
-                warn("HTTPAllowedOrigins", "contains \"*\", so any web page can request changes; list trusted origins");
+                warn(
+                        HttpSecurityKeys.HTTP_ALLOWED_ORIGINS,
+                        "contains \"*\", so any web page can request changes; list trusted origins");
             } else if (!origin.matches("(?i)https?://[^/?#*@\\s]+/?")) {
-                warn("HTTPAllowedOrigins", "contains \"" + origin + "\"; expected scheme://host[:port]");
+                warn(
+                        HttpSecurityKeys.HTTP_ALLOWED_ORIGINS,
+                        "contains \"" + origin + "\"; expected scheme://host[:port]");
             }
         }
     }
 
     private void raft() {
-        if (!c.flag("RaftEnabled") || c.flag("RaftTLSEnabled")) {
+        if (!c.get(RaftKeys.RAFT_ENABLED) || c.get(RaftKeys.RAFT_TLS_ENABLED)) {
             return;
         }
-        warnIfSet("has no effect; set RaftTLSEnabled", "RaftTLSCertFile", "RaftTLSPrivateKeyFile", "RaftTLSCAFile");
-        if (!isLoopback(c.text("RaftBind"))) {
+        warnIfSet(
+                "has no effect; set RaftTLSEnabled",
+                RaftKeys.RAFT_TLS_CERT_FILE,
+                RaftKeys.RAFT_TLS_PRIVATE_KEY_FILE,
+                RaftKeys.RAFT_TLS_CA_FILE);
+        if (!isLoopback(c.get(RaftKeys.RAFT_BIND))) {
             warn(
-                    "RaftBind",
-                    "\"" + c.text("RaftBind") + "\" is reachable from other hosts, and any client can send"
+                    RaftKeys.RAFT_BIND,
+                    "\"" + c.get(RaftKeys.RAFT_BIND) + "\" is reachable from other hosts, and any client can send"
                             + " Raft messages without authentication; set RaftTLSEnabled (docs/security.md)");
         }
     }
 
     private void outgoing() {
-        if (!c.flag("MySQLTopologyUseMutualTLS") && !c.flag("MySQLTopologyUseMixedTLS")) {
+        if (!c.get(TopologyKeys.MYSQL_TOPOLOGY_USE_MUTUAL_TLS) && !c.get(TopologyKeys.MYSQL_TOPOLOGY_USE_MIXED_TLS)) {
             warnIfSet(
                     "has no effect; set MySQLTopologyUseMutualTLS",
-                    "MySQLTopologySSLCAFile",
-                    "MySQLTopologySSLCertFile");
+                    TopologyKeys.MYSQL_TOPOLOGY_SSL_CA_FILE,
+                    TopologyKeys.MYSQL_TOPOLOGY_SSL_CERT_FILE);
         }
-        if (!c.text("ConsulScheme").equals("https") && !c.text("ConsulAddress").startsWith("https://")) {
-            warnIfSet("has no effect; set ConsulScheme to \"https\"", "ConsulCAFile");
+        if (!c.get(PublishingKeys.CONSUL_SCHEME).equals("https")
+                && !c.get(PublishingKeys.CONSUL_ADDRESS).startsWith("https://")) {
+            warnIfSet("has no effect; set ConsulScheme to \"https\"", PublishingKeys.CONSUL_CA_FILE);
         }
-        if (!c.text("EtcdAddress").contains("https://")) {
-            warnIfSet("has no effect; write EtcdAddress with https://", "EtcdCAFile", "EtcdCertFile");
+        if (!c.get(PublishingKeys.ETCD_ADDRESS).contains("https://")) {
+            warnIfSet(
+                    "has no effect; write EtcdAddress with https://",
+                    PublishingKeys.ETCD_CA_FILE,
+                    PublishingKeys.ETCD_CERT_FILE);
         }
     }
 
@@ -137,11 +176,14 @@ public final class SecurityChecks {
         return NodeAddress.parse(address, 0).filter(NodeAddress::isLoopback).isPresent();
     }
 
-    private void warnIfSet(String problem, String... keys) {
-        Stream.of(keys).filter(key -> !c.text(key).isEmpty()).findFirst().ifPresent(key -> warn(key, problem));
+    private void warnIfSet(String problem, Key<?>... keys) {
+        Stream.of(keys)
+                .filter(key -> !c.get(key).equals(key.initial()))
+                .findFirst()
+                .ifPresent(key -> warn(key, problem));
     }
 
-    private void warn(String key, String problem) {
-        findings.warning(c.place(key), key, key + " " + problem);
+    private void warn(Key<?> key, String problem) {
+        findings.warning(c.place(key), key.name(), key + " " + problem);
     }
 }

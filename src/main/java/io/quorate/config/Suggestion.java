@@ -1,7 +1,7 @@
 package io.quorate.config;
 
-import io.quorate.config.catalogue.Catalogue;
-import io.quorate.config.catalogue.Key;
+import io.quorate.settings.Catalogue;
+import io.quorate.settings.Key;
 import java.util.Collection;
 import java.util.Comparator;
 import java.util.Locale;

@@ -1,11 +1,11 @@
 package io.quorate.config;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import io.quorate.config.catalogue.Key;
-import io.quorate.config.catalogue.KeyType;
 import io.quorate.hooks.HookForm;
 import io.quorate.model.Secret;
 import io.quorate.model.UserPattern;
+import io.quorate.settings.Key;
+import io.quorate.settings.KeyType;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.LinkedHashMap;
@@ -38,12 +38,12 @@ final class ValueReader {
     }
 
     /** The value of an entry that is not {@code null}. */
-    Optional<Object> read(Key key, SourceFile.Entry entry) {
+    Optional<Object> read(Key<?> key, SourceFile.Entry entry) {
         return new Reading(key, entry).value();
     }
 
     /** The text after substitution, under the rule for its key. */
-    Substitution.Outcome substitute(Key key, String text) {
+    Substitution.Outcome substitute(Key<?> key, String text) {
         Substitution.Outcome outcome = substitution.apply(text, ruleFor(key));
         if (key.isSecret()) {
             secretVariables.addAll(outcome.variables());
@@ -56,7 +56,7 @@ final class ValueReader {
         return Collections.unmodifiableSet(secretVariables);
     }
 
-    private static Substitution.Rule ruleFor(Key key) {
+    private static Substitution.Rule ruleFor(Key<?> key) {
         return LENIENT.contains(key.target().orElse(key.name()))
                 ? Substitution.Rule.UNSET_IS_EMPTY
                 : Substitution.Rule.STRICT;
@@ -64,10 +64,10 @@ final class ValueReader {
 
     /** The reading of one value. */
     private final class Reading {
-        private final Key key;
+        private final Key<?> key;
         private final SourceFile.Entry entry;
 
-        Reading(Key key, SourceFile.Entry entry) {
+        Reading(Key<?> key, SourceFile.Entry entry) {
             this.key = key;
             this.entry = entry;
         }

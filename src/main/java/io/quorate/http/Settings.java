@@ -121,12 +121,12 @@ public record Settings(
 
     /** Whether a lost primary of the cluster is replaced without being asked, by its own policy or by a filter. */
     public boolean recoversPrimary(ClusterView cluster) {
-        return policy.policy().overriddenBy(cluster.settings()).recoversPrimary(cluster.name(), cluster.alias());
+        return policy.forCluster(cluster.settings()).recoversPrimary(cluster.name(), cluster.alias());
     }
 
     /** The same of a lost intermediate source. */
     public boolean recoversIntermediate(ClusterView cluster) {
-        return policy.policy().overriddenBy(cluster.settings()).recoversIntermediate(cluster.name(), cluster.alias());
+        return policy.forCluster(cluster.settings()).recoversIntermediate(cluster.name(), cluster.alias());
     }
 
     public Settings with(Transport other) {

@@ -1,80 +1,130 @@
 package io.quorate.policy;
 
-import java.util.Arrays;
+import io.quorate.analysis.AnalysisSettings;
+import io.quorate.recovery.plan.RecoveryPolicy;
+import io.quorate.settings.ClassificationKeys;
+import io.quorate.settings.Key;
+import io.quorate.settings.RecoveryKeys;
+import io.quorate.settings.Values;
 import java.util.Comparator;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.stream.Collectors;
 
-/**
- * What the configuration of this node says of all clusters.
- *
- * @param given the keys that stand in a file
- * @param sets the names that it defines, for settings that choose one of them
- * @param asksForLag whether {@code ReplicationLagQuery} is set: without it a server whose source is dead cannot tell its lag
- */
-public record ConfiguredPolicy(
-        ClusterPolicy policy, Set<String> given, Map<Setting, Set<String>> sets, boolean asksForLag) {
+/** Derives each cluster's policy from the node's configuration and the cluster's overrides. Thread-safe. */
+public final class ConfiguredPolicy {
 
-    public static final ConfiguredPolicy DEFAULT =
-            new ConfiguredPolicy(ClusterPolicy.DEFAULT, Set.of(), Map.of(), false);
+    public static final ConfiguredPolicy DEFAULT = new ConfiguredPolicy(Values.DEFAULTS, Set.of(), "quorate");
 
-    public ConfiguredPolicy {
-        given = Set.copyOf(given);
-        sets = Map.copyOf(sets);
+    private static final int CACHE_LIMIT = 4096;
+
+    private final Values values;
+    private final Set<String> given;
+    private final String owner;
+    private final ClusterPolicy withoutOverrides;
+
+    /** Every probe asks for a policy, and deriving one compiles regular expressions. */
+    private final Map<Map<String, String>, ClusterPolicy> cache = new ConcurrentHashMap<>();
+
+    /**
+     * @param given the names of the keys that a file sets
+     * @param owner the owner of the downtime given to lost servers
+     */
+    public ConfiguredPolicy(Values values, Set<String> given, String owner) {
+        this.values = values;
+        this.given = Set.copyOf(given);
+        this.owner = owner;
+        this.withoutOverrides = derive(Map.of());
     }
 
-    /** Who decides on a setting. */
+    /** Where the value of a setting comes from. */
     public enum Source {
         CLUSTER,
         CONFIGURATION,
         DEFAULT
     }
 
-    /** @param settings what is set for one cluster alone */
+    /**
+     * Ignores unknown settings and values, which a newer node may have stored.
+     *
+     * @param settings the cluster's overrides, by {@link Setting#label()}
+     */
+    public ClusterPolicy forCluster(Map<String, String> settings) {
+        if (cache.size() > CACHE_LIMIT) {
+            cache.clear();
+        }
+        return settings.isEmpty() ? withoutOverrides : cache.computeIfAbsent(Map.copyOf(settings), this::derive);
+    }
+
+    private ClusterPolicy derive(Map<String, String> settings) {
+        Map<String, Object> replaced = new HashMap<>();
+        Map<String, String> labels = new HashMap<>();
+        settings.forEach((label, text) -> Setting.labelled(label)
+                .flatMap(setting -> setting.parse(text))
+                .orElse(Map.of())
+                .forEach((key, value) -> {
+                    replaced.put(key.name(), value);
+                    labels.put(key.name(), label);
+                }));
+        Values merged = new Overlay(values, replaced, Map.copyOf(labels));
+        return new ClusterPolicy(
+                RecoveryPolicy.of(merged, owner),
+                AnalysisSettings.of(merged),
+                settings.getOrDefault(Setting.HOOK_SET.label(), ""),
+                settings.getOrDefault(Setting.CREDENTIAL_SET.label(), ""),
+                merged);
+    }
+
+    private record Overlay(Values base, Map<String, Object> replaced, Map<String, String> overrides) implements Values {
+
+        @Override
+        @SuppressWarnings("unchecked") // Setting.parse returns values of each key's type
+        public <T> T get(Key<T> key) {
+            return (T) replaced.getOrDefault(key.name(), base.get(key));
+        }
+    }
+
     public Source source(Setting setting, Map<String, String> settings) {
         if (settings.containsKey(setting.label())) {
             return Source.CLUSTER;
         }
-        return setting.keys().stream().anyMatch(given::contains) ? Source.CONFIGURATION : Source.DEFAULT;
+        return keys(setting).stream().anyMatch(given::contains) ? Source.CONFIGURATION : Source.DEFAULT;
     }
 
-    /** The keys that decide on a setting, those that stand in a file first: they are what people find there. */
+    /** The keys that a setting overrides, those set in a file first. */
     public List<String> keys(Setting setting) {
         return setting.keys().stream()
+                .map(Key::name)
                 .sorted(Comparator.comparing(key -> !given.contains(key)))
                 .toList();
     }
 
-    /** Why this cannot be set for a cluster, as a sentence; empty when it can be. */
+    /** Why a cluster cannot have this override; empty if it can. */
     public Optional<String> objection(String label, String value) {
         Optional<Setting> setting = Setting.labelled(label);
         if (setting.isEmpty()) {
             return Optional.of("there is no setting '" + label + "'; there are "
-                    + Arrays.stream(Setting.values()).map(Setting::label).collect(Collectors.joining(", ")));
+                    + Setting.ALL.stream().map(Setting::label).collect(Collectors.joining(", ")));
         }
-        boolean isChoice = setting.get() == Setting.HOOK_SET || setting.get() == Setting.CREDENTIAL_SET;
-        Set<String> names = sets.getOrDefault(setting.get(), Set.of());
-        if (isChoice && !names.contains(value)) {
-            return Optional.of("'" + label + "' is '" + value + "'; "
-                    + setting.get().keys().get(0)
-                    + " in the configuration of this node defines "
-                    + (names.isEmpty() ? "no set" : names.stream().sorted().collect(Collectors.joining(", "))));
+        String found = "'" + label + "' is '" + value + "'";
+        Key<?> key = setting.get().keys().get(0);
+        if (values.get(key) instanceof Map<?, ?> sets && !sets.containsKey(value)) {
+            String names = sets.keySet().stream().map(String::valueOf).sorted().collect(Collectors.joining(", "));
+            return Optional.of(found + "; " + key + " in the configuration of this node defines "
+                    + (names.isEmpty() ? "no set" : names));
         }
-        Optional<ClusterPolicy> changed = setting.get().set(policy, value);
-        if (changed.isEmpty()) {
-            return Optional.of("'" + label + "' is '" + value + "'; expected "
-                    + setting.get().expectation());
+        if (setting.get().parse(value).isEmpty()) {
+            return Optional.of(found + "; expected " + setting.get().expectation());
         }
-        boolean isLimitOfLag = setting.get() == Setting.LAG_LIMIT
-                && changed.get().recovery().constraints().lagLimit().isPresent();
-        return isLimitOfLag && !asksForLag
-                ? Optional.of(
-                        "'" + label + "' is '" + value + "', but ReplicationLagQuery is empty in the configuration of"
-                                + " this node: a server whose source is dead cannot tell its lag without such a query, and nobody"
-                                + " would be promoted")
+        boolean limitsLag =
+                key.equals(RecoveryKeys.FAIL_MASTER_PROMOTION_ON_LAG_MINUTES) && Integer.parseInt(value) > 0;
+        return limitsLag && values.get(ClassificationKeys.REPLICATION_LAG_QUERY).isEmpty()
+                ? Optional.of(found + ", but ReplicationLagQuery is empty in the configuration of this node. Without"
+                        + " it, lag is unknown once the source is dead, and no replica would be promoted")
                 : Optional.empty();
     }
 }

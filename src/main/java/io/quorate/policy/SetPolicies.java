@@ -1,6 +1,7 @@
 package io.quorate.policy;
 
 import io.quorate.statemachine.ClusterBook;
+import java.util.Map;
 import java.util.function.Supplier;
 
 /**
@@ -10,14 +11,15 @@ import java.util.function.Supplier;
  * @param configured gives what holds now for clusters of which nothing is written down
  * @param clusters gives the present state of things
  */
-public record SetPolicies(Supplier<ClusterPolicy> configured, Supplier<ClusterBook> clusters) implements Policies {
+public record SetPolicies(Supplier<ConfiguredPolicy> configured, Supplier<ClusterBook> clusters) implements Policies {
 
     @Override
     public ClusterPolicy of(String clusterName) {
-        return clusters.get()
-                .of(clusterName)
-                .filter(entry -> !entry.settings().isEmpty())
-                .map(entry -> configured.get().overriddenBy(entry.settings()))
-                .orElseGet(configured);
+        return configured
+                .get()
+                .forCluster(clusters.get()
+                        .of(clusterName)
+                        .<Map<String, String>>map(ClusterBook.Entry::settings)
+                        .orElse(Map.of()));
     }
 }

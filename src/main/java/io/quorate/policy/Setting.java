@@ -1,322 +1,197 @@
 package io.quorate.policy;
 
-import io.quorate.model.ClusterFilter;
-import io.quorate.operations.plan.SemiSyncRule;
+import io.quorate.model.UserPattern;
 import io.quorate.recovery.plan.KindRule;
-import io.quorate.recovery.plan.RecoveryPolicy.OnReturn;
-import io.quorate.recovery.plan.RecoveryPolicy.RelayLogs;
-import java.time.Duration;
-import java.util.Arrays;
+import io.quorate.settings.Catalogue;
+import io.quorate.settings.HookKeys;
+import io.quorate.settings.Key;
+import io.quorate.settings.RecoveryKeys;
+import io.quorate.settings.TopologyKeys;
 import java.util.List;
+import java.util.Locale;
+import java.util.Map;
 import java.util.Optional;
 import java.util.function.BiFunction;
+import java.util.function.Function;
+import java.util.regex.PatternSyntaxException;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /**
- * What can be set for one cluster alone. In the replicated state a value is a text, so that a node keeps what only a newer
- * one understands.
+ * A per-cluster override of configuration keys. Most derive from {@link Key#policyName()}; this class lists those whose
+ * value differs in form from their keys. Values are stored as text, so a node keeps what only a newer one understands.
+ *
+ * @param label the name in the API and in the replicated state; never changes
+ * @param expectation completes "expected …"
  */
-@SuppressWarnings("ImmutableEnumChecker") // lists and functions that never change
-public enum Setting {
-    RECOVER_PRIMARY(
-            KindRule.OF_PRIMARIES,
-            "Fail over a dead primary automatically.",
-            List.of("RecoverMasterClusterFilters"),
-            Form.FLAG,
-            (policy, cluster) -> cluster.isCoveredBy(policy.recovery().scope().primaries()),
-            (policy, isOn) -> policy.with(policy.recovery().scope().withPrimaries(ClusterFilter.decided(isOn)))),
+public record Setting(
+        String label,
+        String description,
+        List<Key<?>> keys,
+        String expectation,
+        Function<String, Optional<Map<Key<?>, Object>>> parser,
+        BiFunction<ClusterPolicy, Cluster, Object> getter) {
 
-    RECOVER_INTERMEDIATE(
-            KindRule.OF_INTERMEDIATE_SOURCES,
-            "Repoint the replicas of a dead intermediate source automatically.",
-            List.of("RecoverIntermediateMasterClusterFilters"),
-            Form.FLAG,
-            (policy, cluster) -> cluster.isCoveredBy(policy.recovery().scope().intermediateSources()),
-            (policy, isOn) ->
-                    policy.with(policy.recovery().scope().withIntermediateSources(ClusterFilter.decided(isOn)))),
-
-    OPEN_READ_ONLY(
-            "openReadOnlyPrimary",
-            "Make a read-only primary writable.",
-            List.of("RecoverNonWriteableMaster"),
-            Form.FLAG,
-            (policy, cluster) -> policy.recovery().others().opensPrimary(),
-            (policy, isOn) -> policy.with(
-                            policy.recovery().with(policy.recovery().others().openingPrimary(isOn)))
-                    .with(policy.analysis().recoveringNonWritable(isOn))),
-
-    SEMI_SYNC(
-            "semiSync",
-            "Which replicas acknowledge commits. all: every eligible replica, with no recovery; enough:"
-                    + " enable more when the primary is blocked; exact: exactly as many as the primary waits for.",
-            List.of("RecoverLockedSemiSyncMaster", "EnforceExactSemiSyncReplicas"),
-            Form.word(SemiSyncRule.class),
-            (policy, cluster) -> policy.recovery().others().moves().semiSync(),
-            (policy, rule) -> policy.with(
-                            policy.recovery().with(policy.recovery().others().with(rule)))
-                    .with(policy.analysis().enforcingExactSemiSync(rule == SemiSyncRule.EXACT))),
-
-    MOVE_EVENTS(
-            "moveScheduledEvents",
-            "Move running scheduled events to the new primary in a takeover or failover, and disable them in a rejoin.",
-            List.of("MoveScheduledEvents"),
-            Form.FLAG,
-            (policy, cluster) -> policy.recovery().promotion().movesEvents(),
-            (policy, isOn) -> policy.with(
-                    policy.recovery().with(policy.recovery().promotion().movingEvents(isOn)))),
-
-    RECOVERY_BLOCK(
-            "recoveryBlockSeconds",
-            "How long a recovery blocks the next one, unless it is acknowledged.",
-            List.of("RecoveryPeriodBlockSeconds"),
-            Form.SECONDS,
-            (policy, cluster) -> policy.recovery().scope().recoveryBlock(),
-            (policy, span) -> policy.with(policy.recovery().scope().withRecoveryBlock(span))),
-
-    DETECTION_BLOCK(
-            "detectionBlockMinutes",
-            "How long repeated detections of the same failure are suppressed.",
-            List.of("FailureDetectionPeriodBlockMinutes"),
-            Form.MINUTES,
-            (policy, cluster) -> policy.recovery().scope().detectionBlock(),
-            (policy, span) -> policy.with(policy.recovery().scope().withDetectionBlock(span))),
-
-    SAME_DATA_CENTER(
-            "sameDataCenter",
-            "Promote only in the data center of the dead primary.",
-            List.of("PreventCrossDataCenterMasterFailover"),
-            Form.FLAG,
-            (policy, cluster) -> policy.recovery().constraints().sameDataCenter(),
-            (policy, isOn) -> policy.with(policy.recovery().constraints().withSameDataCenter(isOn))),
-
-    SAME_REGION(
-            "sameRegion",
-            "Promote only in the region of the dead primary.",
-            List.of("PreventCrossRegionMasterFailover"),
-            Form.FLAG,
-            (policy, cluster) -> policy.recovery().constraints().sameRegion(),
-            (policy, isOn) -> policy.with(policy.recovery().constraints().withSameRegion(isOn))),
-
-    LAG_LIMIT(
-            "promotionLagLimitMinutes",
-            "Do not promote a replica with this much lag or more; 0 for no limit. Needs" + " ReplicationLagQuery.",
-            List.of("FailMasterPromotionOnLagMinutes"),
-            Form.MINUTES,
-            (policy, cluster) -> policy.recovery().constraints().lagLimit().orElse(Duration.ZERO),
-            (policy, limit) -> policy.with(policy.recovery()
-                    .constraints()
-                    .withLagLimit(Optional.of(limit).filter(span -> !span.isZero())))),
-
-    RELAY_LOGS(
-            "relayLogs",
-            "What to do if the best candidate has unapplied relay logs: wait up to ten minutes, refuse, or"
-                    + " wait up to a day.",
-            List.of("FailMasterPromotionIfSQLThreadNotUpToDate", "DelayMasterPromotionIfSQLThreadNotUpToDate"),
-            Form.word(RelayLogs.class),
-            (policy, cluster) -> policy.recovery().constraints().relayLogs(),
-            (policy, rule) -> policy.with(policy.recovery().constraints().withRelayLogs(rule))),
-
-    NEVER_PROMOTE(
-            "neverPromote",
-            "Servers that are never promoted.",
-            List.of("PromotionIgnoreHostnameFilters"),
-            Form.PATTERN,
-            (policy, cluster) -> policy.recovery().constraints().ignoredHosts(),
-            (policy, patterns) -> policy.with(policy.recovery().constraints().withIgnoredHosts(patterns))),
-
-    REFUSE_KNOWN_LOSS(
-            "refuseKnownLoss",
-            "Refuse a failover that is known to lose transactions. Otherwise the best candidate is promoted"
-                    + " and the loss is reported.",
-            List.of("FailMasterPromotionOnKnownLoss"),
-            Form.FLAG,
-            (policy, cluster) -> policy.recovery().constraints().refusesKnownLoss(),
-            (policy, isOn) -> policy.with(policy.recovery().constraints().withRefusalOfKnownLoss(isOn))),
-
-    PREVENT_LAST_RESORT(
-            "preventLastResort",
-            "Do not promote a replica with errant GTIDs, a minority version or a minority binlog format"
-                    + " unless an operator names it. Otherwise such a replica ranks last.",
-            List.of("PreventLastResortPromotion"),
-            Form.FLAG,
-            (policy, cluster) -> policy.recovery().constraints().lastResort().isPrevented(),
-            (policy, isOn) -> policy.with(policy.recovery()
-                    .constraints()
-                    .with(policy.recovery().constraints().lastResort().preventing(isOn)))),
-
-    ALLOW_FILTERED(
-            "allowFiltered",
-            "Promote a filtered replica when no unfiltered one can be promoted without loss. Set this"
-                    + " only if the filters exclude no data that a primary needs.",
-            List.of("AllowFilteredPromotion"),
-            Form.FLAG,
-            (policy, cluster) -> policy.recovery().constraints().lastResort().allowsFiltered(),
-            (policy, isOn) -> policy.with(policy.recovery()
-                    .constraints()
-                    .with(policy.recovery().constraints().lastResort().allowingFiltered(isOn)))),
-
-    REPLACE_UNWRITABLE(
-            "replaceUnwritablePrimary",
-            "Fail over a reachable primary that cannot write. Otherwise it is only reported.",
-            List.of("ReplacePrimaryThatCannotWrite"),
-            Form.FLAG,
-            (policy, cluster) -> policy.analysis().replacesUnableToWrite(),
-            (policy, isOn) -> policy.with(policy.analysis().replacingUnableToWrite(isOn))),
-
-    REPLACE_REFUSING(
-            "replaceRefusingPrimarySeconds",
-            "How long a primary may refuse clients at its connection limit before it is failed over; 0 only"
-                    + " reports it.",
-            List.of("ReplacePrimaryRefusingClientsSeconds"),
-            Form.SECONDS,
-            (policy, cluster) -> policy.analysis().refusalPatience(),
-            (policy, patience) -> policy.with(policy.analysis().bearingRefusalsFor(patience))),
-
-    RECONNECT_STUCK(
-            "reconnectStuckReplicas",
-            "Reconnect a replica that receives nothing while its source writes. Otherwise it is only" + " reported.",
-            List.of("ReconnectStuckReplicas"),
-            Form.FLAG,
-            (policy, cluster) -> policy.recovery().others().reconnectsStuck(),
-            (policy, isOn) -> policy.with(
-                    policy.recovery().with(policy.recovery().others().reconnectingStuck(isOn)))),
-
-    RECOVER_WRITABLE_REPLICAS(
-            "recoverWritableReplicas",
-            "Whether a writable replica is set read-only; otherwise it is only reported.",
-            List.of("RecoverWritableReplicas"),
-            Form.FLAG,
-            (policy, cluster) -> policy.recovery().others().repairsWritableReplicas(),
-            (policy, isOn) -> policy.with(
-                    policy.recovery().with(policy.recovery().others().repairingWritableReplicas(isOn)))),
-
-    CONFIRMATION_ATTEMPTS(
-            "confirmationAttempts",
-            "How many consecutive probes or pings must fail before a recovery starts.",
-            List.of("FailureConfirmationAttempts"),
-            Form.COUNT,
-            (policy, cluster) -> policy.analysis().confirmation().attempts(),
-            (policy, attempts) -> policy.with(policy.analysis().confirmation().withAttempts(attempts))),
-
-    CONFIRMATION_WINDOW(
-            "confirmationSeconds",
-            "How long a failure must last before a recovery starts.",
-            List.of("FailureConfirmationSeconds"),
-            Form.SECONDS,
-            (policy, cluster) -> policy.analysis().confirmation().window(),
-            (policy, window) -> policy.with(policy.analysis().confirmation().withWindow(window))),
-
-    CONFIRMATION_REPLICAS(
-            "confirmationReplicas",
-            "How many replicas must lose their connection to a server before a recovery starts.",
-            List.of("FailureConfirmationReplicas"),
-            Form.COUNT,
-            (policy, cluster) -> policy.analysis().confirmation().witnesses(),
-            (policy, witnesses) -> policy.with(policy.analysis().confirmation().withWitnesses(witnesses))),
-
-    STALL(
-            "stallSeconds",
-            "How long to wait before failing over a hung primary that may still acknowledge commits.",
-            List.of("PrimaryStallSeconds"),
-            Form.SECONDS,
-            (policy, cluster) -> policy.analysis().confirmation().stall(),
-            (policy, stall) -> policy.with(policy.analysis().confirmation().withStall(stall))),
-
-    ON_RETURN(
-            "onReturn",
-            "Whether and how an old primary or a lost replica rejoins automatically when it returns.",
-            List.of("AutomaticRejoin"),
-            Form.word(OnReturn.class),
-            (policy, cluster) -> policy.recovery().lost().onReturn(),
-            (policy, wanted) ->
-                    policy.with(policy.recovery().with(policy.recovery().lost().with(wanted)))),
-
-    HOOK_SET(
+    public static final Setting NEVER_PROMOTE =
+            hostPattern("neverPromote", RecoveryKeys.PROMOTION_IGNORE_HOSTNAME_FILTERS);
+    static final Setting HOOK_SET = namedSet(
             "hookSet",
             "The hooks for this cluster; empty for the top-level hooks.",
-            List.of("HookSets"),
-            Form.NAME,
-            (policy, cluster) -> policy.hookSet(),
-            ClusterPolicy::withHookSet),
-
-    CREDENTIAL_SET(
+            HookKeys.HOOK_SETS,
+            ClusterPolicy::hookSet);
+    static final Setting CREDENTIAL_SET = namedSet(
             "credentialSet",
             "The account for this cluster's servers. If a server rejects it, MySQLTopologyUser is used.",
-            List.of("CredentialSets"),
-            Form.NAME,
-            (policy, cluster) -> policy.credentialSet(),
-            ClusterPolicy::withCredentialSet);
+            TopologyKeys.CREDENTIAL_SETS,
+            ClusterPolicy::credentialSet);
 
-    /** What filters go by. */
-    public record Cluster(String name, String alias) {
+    private static final List<Setting> CONVERTED = List.of(
+            filter(
+                    KindRule.OF_PRIMARIES,
+                    "Fail over a dead primary automatically.",
+                    RecoveryKeys.RECOVER_MASTER_CLUSTER_FILTERS),
+            filter(
+                    KindRule.OF_INTERMEDIATE_SOURCES,
+                    "Repoint the replicas of a dead intermediate source automatically.",
+                    RecoveryKeys.RECOVER_INTERMEDIATE_MASTER_CLUSTER_FILTERS),
+            twoFlags(
+                    "semiSync",
+                    "Which replicas acknowledge commits. all: every eligible replica, with no recovery; enough: enable"
+                            + " more when the primary is blocked; exact: exactly as many as the primary waits for.",
+                    List.of("all", "enough", "exact"),
+                    RecoveryKeys.RECOVER_LOCKED_SEMI_SYNC_MASTER,
+                    RecoveryKeys.ENFORCE_EXACT_SEMI_SYNC_REPLICAS),
+            twoFlags(
+                    "relayLogs",
+                    "What to do if the best candidate has unapplied relay logs: wait up to ten minutes, refuse, or"
+                            + " wait up to a day.",
+                    List.of("wait", "refuse", "wait-long"),
+                    RecoveryKeys.FAIL_MASTER_PROMOTION_IF_SQL_THREAD_NOT_UP_TO_DATE,
+                    RecoveryKeys.DELAY_MASTER_PROMOTION_IF_SQL_THREAD_NOT_UP_TO_DATE),
+            NEVER_PROMOTE,
+            HOOK_SET,
+            CREDENTIAL_SET);
 
-        boolean isCoveredBy(ClusterFilter filter) {
-            return filter.covers(name, alias);
-        }
-    }
+    public static final List<Setting> ALL = Stream.concat(
+                    CONVERTED.stream(),
+                    Catalogue.keys().stream()
+                            .filter(key -> key.policyName().isPresent())
+                            .map(Setting::of))
+            .toList();
 
-    /** A setting with its type, so that what is read can be written. */
-    private record Field<T>(
-            Form<T> form, BiFunction<ClusterPolicy, Cluster, T> get, BiFunction<ClusterPolicy, T, ClusterPolicy> set) {
-
-        String read(ClusterPolicy policy, Cluster cluster) {
-            return form.writer().apply(get.apply(policy, cluster));
-        }
-
-        Optional<ClusterPolicy> write(ClusterPolicy policy, String text) {
-            return form.reader().apply(text).map(value -> set.apply(policy, value));
-        }
-    }
-
-    private final String label;
-    private final String description;
-    private final List<String> keys;
-    private final Field<?> field;
-
-    <T> Setting(
-            String label,
-            String description,
-            List<String> keys,
-            Form<T> form,
-            BiFunction<ClusterPolicy, Cluster, T> get,
-            BiFunction<ClusterPolicy, T, ClusterPolicy> set) {
-        this.label = label;
-        this.description = description;
-        this.keys = keys;
-        this.field = new Field<>(form, get, set);
-    }
-
-    /** Its name for people and on the wire; never changes. */
-    public String label() {
-        return label;
-    }
-
-    public String description() {
-        return description;
-    }
-
-    /** The keys of the configuration that decide where nothing is set for a cluster. */
-    public List<String> keys() {
-        return keys;
-    }
-
-    /** The end of the sentence "expected …". */
-    public String expectation() {
-        return field.form().expectation();
-    }
+    /** The names that cluster filters match. */
+    public record Cluster(String name, String alias) {}
 
     public static Optional<Setting> labelled(String label) {
-        return Arrays.stream(values())
-                .filter(setting -> setting.label.equals(label))
-                .findFirst();
+        return ALL.stream().filter(setting -> setting.label.equals(label)).findFirst();
     }
 
-    /** Its value as a text. */
+    /** The effective value, as text. */
     public String in(ClusterPolicy policy, Cluster cluster) {
-        return field.read(policy, cluster);
+        return getter.apply(policy, cluster).toString();
     }
 
-    /** The policy with this value of it; empty for a text that is no value of it. */
-    public Optional<ClusterPolicy> set(ClusterPolicy policy, String text) {
-        return field.write(policy, text);
+    /** The key values that this text stands for; empty if the text is invalid. */
+    Optional<Map<Key<?>, Object>> parse(String text) {
+        return parser.apply(text);
+    }
+
+    private static Setting of(Key<?> key) {
+        return switch (key.type()) {
+            case FLAG -> of(key, "true or false", Setting::flag);
+            case WORD ->
+                of(
+                        key,
+                        "one of " + String.join(", ", key.words()),
+                        text -> Optional.of(text).filter(key.words()::contains));
+            case INTEGER ->
+                of(
+                        key,
+                        "a whole number" + unitAndRange(key),
+                        text -> Optional.of(text)
+                                .filter(digits -> digits.matches("\\d{1,9}"))
+                                .map(Integer::valueOf)
+                                .filter(number -> number >= key.least() && number <= key.most()));
+            default -> throw new IllegalStateException(key + " needs an entry in Setting.CONVERTED");
+        };
+    }
+
+    private static Setting of(Key<?> key, String expectation, Function<String, Optional<?>> parser) {
+        String withoutMarkdown = key.description().replaceAll("\\[(.*?)]\\(.*?\\)|`", "$1");
+        return new Setting(
+                key.policyName().orElseThrow(),
+                withoutMarkdown,
+                List.of(key),
+                expectation,
+                text -> parser.apply(text).map(value -> Map.of(key, value)),
+                (policy, cluster) -> policy.values().get(key));
+    }
+
+    private static String unitAndRange(Key<?> key) {
+        return key.unit()
+                        .map(unit -> " of " + unit.name().toLowerCase(Locale.ROOT))
+                        .orElse("")
+                + (key.least() > 0 || key.most() < Integer.MAX_VALUE ? " " + key.range() : "");
+    }
+
+    private static Optional<Boolean> flag(String text) {
+        return Optional.of(text).filter(List.of("true", "false")::contains).map(Boolean::valueOf);
+    }
+
+    private static Setting filter(String label, String description, Key<List<String>> key) {
+        return new Setting(
+                label,
+                description,
+                List.of(key),
+                "true or false",
+                text -> flag(text).map(isOn -> Map.of(key, isOn ? List.of("*") : List.of())),
+                (policy, cluster) -> policy.values().clusterFilter(key).covers(cluster.name(), cluster.alias()));
+    }
+
+    /** @param words the values that mean neither flag, the first and the second */
+    private static Setting twoFlags(
+            String label, String description, List<String> words, Key<Boolean> first, Key<Boolean> second) {
+        return new Setting(
+                label,
+                description,
+                List.of(first, second),
+                "one of " + String.join(", ", words),
+                text -> Optional.of(words.indexOf(text))
+                        .filter(index -> index >= 0)
+                        .map(index -> Map.of(first, index == 1, second, index == 2)),
+                (policy, cluster) -> policy.values().get(second)
+                        ? words.get(2)
+                        : words.get(policy.values().get(first) ? 1 : 0));
+    }
+
+    private static Setting hostPattern(String label, Key<List<String>> key) {
+        return new Setting(
+                label,
+                key.description(),
+                List.of(key),
+                "a regular expression that is searched for in host:port",
+                text -> {
+                    try {
+                        return Optional.of(
+                                Map.of(key, List.of(UserPattern.compile(text).pattern())));
+                    } catch (PatternSyntaxException e) {
+                        return Optional.empty();
+                    }
+                },
+                (policy, cluster) -> policy.values().patterns(key).stream()
+                        .map(UserPattern::pattern)
+                        .collect(Collectors.joining("|")));
+    }
+
+    /** Selects one entry of the key, and leaves the key's value as it is. */
+    private static Setting namedSet(
+            String label, String description, Key<?> key, Function<ClusterPolicy, String> getter) {
+        return new Setting(
+                label,
+                description,
+                List.of(key),
+                "the name of a set of the configuration",
+                text -> Optional.of(Map.of()),
+                (policy, cluster) -> getter.apply(policy));
     }
 }

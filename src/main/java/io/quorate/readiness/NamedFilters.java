@@ -10,6 +10,10 @@ import io.quorate.readmodel.ClusterView;
 import io.quorate.readmodel.FleetView;
 import io.quorate.recovery.plan.outlook.IdleEntry;
 import io.quorate.recovery.plan.outlook.IdleEntry.Named;
+import io.quorate.settings.ClassificationKeys;
+import io.quorate.settings.Key;
+import io.quorate.settings.ProcessKeys;
+import io.quorate.settings.RecoveryKeys;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -32,22 +36,26 @@ public record NamedFilters(
 
     public static NamedFilters of(Configuration c) {
         Map<String, ClusterFilter> clusters = new LinkedHashMap<>();
-        for (String key : List.of("RecoverMasterClusterFilters", "RecoverIntermediateMasterClusterFilters")) {
-            clusters.put(key, ClusterFilter.of(c.texts(key)));
+        for (Key<List<String>> key : List.of(
+                RecoveryKeys.RECOVER_MASTER_CLUSTER_FILTERS,
+                RecoveryKeys.RECOVER_INTERMEDIATE_MASTER_CLUSTER_FILTERS)) {
+            clusters.put(key.name(), c.clusterFilter(key));
         }
         Map<String, Map<String, UserPattern>> servers = new LinkedHashMap<>();
-        for (String key :
-                List.of("PromotionIgnoreHostnameFilters", "ProblemIgnoreHostnameFilters", "OSCIgnoreHostnameFilters")) {
-            servers.put(key, patterns(key, c));
+        for (Key<List<String>> key : List.of(
+                RecoveryKeys.PROMOTION_IGNORE_HOSTNAME_FILTERS,
+                ProcessKeys.PROBLEM_IGNORE_HOSTNAME_FILTERS,
+                ClassificationKeys.OSC_IGNORE_HOSTNAME_FILTERS)) {
+            servers.put(key.name(), patterns(key, c));
         }
-        String ignored = "RecoveryIgnoreHostnameFilters";
-        return new NamedFilters(clusters, Map.of(ignored, patterns(ignored, c)), servers);
+        Key<List<String>> ignored = RecoveryKeys.RECOVERY_IGNORE_HOSTNAME_FILTERS;
+        return new NamedFilters(clusters, Map.of(ignored.name(), patterns(ignored, c)), servers);
     }
 
     /** By the texts as they were written. */
-    private static Map<String, UserPattern> patterns(String key, Configuration c) {
+    private static Map<String, UserPattern> patterns(Key<List<String>> key, Configuration c) {
         Map<String, UserPattern> patterns = new LinkedHashMap<>();
-        List<String> texts = c.texts(key);
+        List<String> texts = c.get(key);
         for (int i = 0; i < texts.size(); i++) {
             patterns.put(texts.get(i), c.patterns(key).get(i));
         }

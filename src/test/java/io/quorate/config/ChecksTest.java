@@ -2,6 +2,7 @@ package io.quorate.config;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.quorate.settings.DiscoveryKeys;
 import java.nio.file.Path;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -142,7 +143,7 @@ class ChecksTest {
 
     @Test
     void unknownWordsOfLenientKeysKeepTheirOldMeaning() {
-        assertThat(files.good("{\"HostnameResolveMethod\": \"dns\"}").text("HostnameResolveMethod"))
+        assertThat(files.good("{\"HostnameResolveMethod\": \"dns\"}").get(DiscoveryKeys.HOSTNAME_RESOLVE_METHOD))
                 .isEqualTo("default");
         assertThat(files.warnings("{\"HostnameResolveMethod\": \"dns\"}"))
                 .singleElement()

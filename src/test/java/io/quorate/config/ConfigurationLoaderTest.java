@@ -2,7 +2,12 @@ package io.quorate.config;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.quorate.config.catalogue.Catalogue;
+import io.quorate.settings.Catalogue;
+import io.quorate.settings.ClassificationKeys;
+import io.quorate.settings.DiscoveryKeys;
+import io.quorate.settings.HttpSecurityKeys;
+import io.quorate.settings.ProcessKeys;
+import io.quorate.settings.TopologyKeys;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -24,7 +29,8 @@ class ConfigurationLoaderTest {
 
         assertThat(result.files()).isEmpty();
         assertThat(result.findings()).isEmpty();
-        assertThat(result.configuration().orElseThrow().text("ListenAddress")).isEqualTo(":3000");
+        assertThat(result.configuration().orElseThrow().get(ProcessKeys.LISTEN_ADDRESS))
+                .isEqualTo(":3000");
     }
 
     @Test
@@ -43,9 +49,9 @@ class ConfigurationLoaderTest {
                 .extracting(Path::toString)
                 .containsExactly("orchestrator.conf.json", "orchestrator.conf.json", "quorate.conf.json");
         Configuration configuration = result.configuration().orElseThrow();
-        assertThat(configuration.text("ListenAddress")).isEqualTo(":3");
-        assertThat(configuration.text("MySQLTopologyUser")).isEqualTo("b");
-        assertThat(configuration.duration("InstancePollSeconds")).isEqualTo(Duration.ofSeconds(1));
+        assertThat(configuration.get(ProcessKeys.LISTEN_ADDRESS)).isEqualTo(":3");
+        assertThat(configuration.get(TopologyKeys.MYSQL_TOPOLOGY_USER)).isEqualTo("b");
+        assertThat(configuration.duration(DiscoveryKeys.INSTANCE_POLL_SECONDS)).isEqualTo(Duration.ofSeconds(1));
     }
 
     @Test
@@ -56,8 +62,8 @@ class ConfigurationLoaderTest {
         Configuration configuration =
                 files.loader().load(Path.of("mine.json")).configuration().orElseThrow();
 
-        assertThat(configuration.text("ListenAddress")).isEqualTo(":9");
-        assertThat(configuration.text("MySQLTopologyUser")).isEmpty();
+        assertThat(configuration.get(ProcessKeys.LISTEN_ADDRESS)).isEqualTo(":9");
+        assertThat(configuration.get(TopologyKeys.MYSQL_TOPOLOGY_USER)).isEmpty();
     }
 
     @Test
@@ -85,9 +91,9 @@ class ConfigurationLoaderTest {
 
         Configuration merged = files.load("1.json", "2.json").configuration().orElseThrow();
 
-        assertThat(merged.flag("Debug")).isFalse();
-        assertThat(merged.texts("DiscoverySeeds")).containsExactly("c:3");
-        assertThat(merged.mapping("ClusterNameToAlias"))
+        assertThat(merged.get(ProcessKeys.DEBUG)).isFalse();
+        assertThat(merged.get(DiscoveryKeys.DISCOVERY_SEEDS)).containsExactly("c:3");
+        assertThat(merged.get(ClassificationKeys.CLUSTER_NAME_TO_ALIAS))
                 .containsExactly(Map.entry("x", "1"), Map.entry("y", "3"), Map.entry("z", "4"));
     }
 
@@ -99,15 +105,15 @@ class ConfigurationLoaderTest {
 
         Configuration merged = files.load("1.json", "2.json").configuration().orElseThrow();
 
-        assertThat(merged.flag("Debug")).isTrue();
-        assertThat(merged.texts("DiscoverySeeds")).isEmpty();
-        assertThat(merged.texts("PowerAuthUsers")).isEmpty();
-        assertThat(merged.mapping("ClusterNameToAlias")).isEmpty();
+        assertThat(merged.get(ProcessKeys.DEBUG)).isTrue();
+        assertThat(merged.get(DiscoveryKeys.DISCOVERY_SEEDS)).isEmpty();
+        assertThat(merged.get(HttpSecurityKeys.POWER_AUTH_USERS)).isEmpty();
+        assertThat(merged.get(ClassificationKeys.CLUSTER_NAME_TO_ALIAS)).isEmpty();
     }
 
     @Test
     void theCaseOfAKeyDoesNotMatterButIsMentioned() {
-        assertThat(files.good("{\"mysqltopologyuser\": \"me\"}").text("MySQLTopologyUser"))
+        assertThat(files.good("{\"mysqltopologyuser\": \"me\"}").get(TopologyKeys.MYSQL_TOPOLOGY_USER))
                 .isEqualTo("me");
         assertThat(files.warnings("{\"mysqltopologyuser\": \"me\"}"))
                 .containsExactly(
@@ -117,7 +123,7 @@ class ConfigurationLoaderTest {
     @Test
     void theLastOfTwoEqualKeysCounts() {
         String text = "{\n\"ListenAddress\": \":1\",\n\"listenaddress\": \":2\"\n}";
-        assertThat(files.good(text).text("ListenAddress")).isEqualTo(":2");
+        assertThat(files.good(text).get(ProcessKeys.LISTEN_ADDRESS)).isEqualTo(":2");
         assertThat(files.warnings(text))
                 .first()
                 .asString()
@@ -157,13 +163,13 @@ class ConfigurationLoaderTest {
                   "Debug": true,
                 }
                 """);
-        assertThat(configuration.flag("Debug")).isTrue();
-        assertThat(configuration.texts("DiscoverySeeds")).hasSize(2);
+        assertThat(configuration.get(ProcessKeys.DEBUG)).isTrue();
+        assertThat(configuration.get(DiscoveryKeys.DISCOVERY_SEEDS)).hasSize(2);
     }
 
     @Test
     void aByteOrderMarkIsNoText() {
-        assertThat(files.good("\uFEFF{\"Debug\": true}").flag("Debug")).isTrue();
+        assertThat(files.good("\uFEFF{\"Debug\": true}").get(ProcessKeys.DEBUG)).isTrue();
     }
 
     @Test
@@ -250,7 +256,7 @@ class ConfigurationLoaderTest {
                     .toList();
             assertThat(typeErrors).as(key.name()).isEmpty();
             if (key.isCurrent() && result.configuration().isPresent()) {
-                assertThat(result.configuration().get().isGiven(key.name()))
+                assertThat(result.configuration().get().isGiven(key))
                         .as(key.name())
                         .isTrue();
             }

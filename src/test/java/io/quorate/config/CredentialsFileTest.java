@@ -2,6 +2,8 @@ package io.quorate.config;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.quorate.settings.BackendKeys;
+import io.quorate.settings.TopologyKeys;
 import java.nio.file.Path;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
@@ -20,7 +22,7 @@ class CredentialsFileTest {
 
     private String password(String line) {
         files.write("my.cnf", "[client]\n" + line + "\n");
-        return files.good(TOPOLOGY).secret("MySQLTopologyPassword").reveal();
+        return files.good(TOPOLOGY).get(TopologyKeys.MYSQL_TOPOLOGY_PASSWORD).reveal();
     }
 
     private String error(String content) {
@@ -44,17 +46,19 @@ class CredentialsFileTest {
                 password = other
                 """);
         Configuration configuration = files.good(TOPOLOGY);
-        assertThat(configuration.text("MySQLTopologyUser")).isEqualTo("someone");
-        assertThat(configuration.secret("MySQLTopologyPassword").reveal()).isEqualTo("p w");
+        assertThat(configuration.get(TopologyKeys.MYSQL_TOPOLOGY_USER)).isEqualTo("someone");
+        assertThat(configuration.get(TopologyKeys.MYSQL_TOPOLOGY_PASSWORD).reveal())
+                .isEqualTo("p w");
     }
 
     @Test
     void theOwnDatabaseHasItsOwnFile() {
         files.write("own.cnf", "[client]\nuser=o\npassword=q");
         Configuration configuration = files.good("{\"MySQLOrchestratorCredentialsConfigFile\": \"own.cnf\"}");
-        assertThat(configuration.text("MySQLOrchestratorUser")).isEqualTo("o");
-        assertThat(configuration.secret("MySQLOrchestratorPassword").reveal()).isEqualTo("q");
-        assertThat(configuration.text("MySQLTopologyUser")).isEmpty();
+        assertThat(configuration.get(BackendKeys.MYSQL_ORCHESTRATOR_USER)).isEqualTo("o");
+        assertThat(configuration.get(BackendKeys.MYSQL_ORCHESTRATOR_PASSWORD).reveal())
+                .isEqualTo("q");
+        assertThat(configuration.get(TopologyKeys.MYSQL_TOPOLOGY_USER)).isEmpty();
     }
 
     @Test

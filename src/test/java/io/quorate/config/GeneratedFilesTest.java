@@ -2,6 +2,7 @@ package io.quorate.config;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.quorate.settings.RaftKeys;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -56,6 +57,6 @@ class GeneratedFilesTest {
     void theSampleForSeveralNodesHasNoErrors() {
         LoadResult result = new ConfigurationLoader(HERE).load(List.of(Path.of("conf", "quorate-raft.conf.json")));
         assertThat(result.errors()).isEmpty();
-        assertThat(result.configuration().orElseThrow().text("LogMode")).isEqualTo("raft");
+        assertThat(result.configuration().orElseThrow().get(RaftKeys.LOG_MODE)).isEqualTo("raft");
     }
 }

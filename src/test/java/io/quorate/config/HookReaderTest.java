@@ -3,6 +3,7 @@ package io.quorate.config;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.hooks.HookForm;
+import io.quorate.hooks.HookPoint;
 import io.quorate.hooks.OnFailure;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -29,12 +30,12 @@ class HookReaderTest {
                   {"url": "https://events.example.com/a", "headers": {"Authorization": "Bearer ${TOKEN}"},
                    "onFailure": "ignore", "async": true}]}""");
 
-        assertThat(configuration.hooks("PreFailoverProcesses"))
+        assertThat(configuration.hooks(HookPoint.PRE_FAILOVER))
                 .hasSize(3)
                 .first()
                 .isEqualTo(HookForm.text("echo {failureType}"));
         HookForm.Command command =
-                (HookForm.Command) configuration.hooks("PreFailoverProcesses").get(1);
+                (HookForm.Command) configuration.hooks(HookPoint.PRE_FAILOVER).get(1);
         assertThat(command.text()).isEqualTo("may-fail-over ${X:-y}");
         assertThat(command.isTold()).isFalse();
         assertThat(command.terms().name()).contains("guard");
@@ -42,7 +43,7 @@ class HookReaderTest {
         assertThat(command.terms().attempts()).isEqualTo(3);
         assertThat(command.terms().pause()).isEqualTo(Duration.ofMillis(500));
         HookForm.Webhook webhook =
-                (HookForm.Webhook) configuration.hooks("PreFailoverProcesses").get(2);
+                (HookForm.Webhook) configuration.hooks(HookPoint.PRE_FAILOVER).get(2);
         assertThat(webhook.headers())
                 .hasEntrySatisfying(
                         "authorization", value -> assertThat(value.reveal()).isEqualTo("Bearer t0k3n-value"));
@@ -91,7 +92,7 @@ class HookReaderTest {
                 .load(Path.of("conf", "quorate-hooks.conf.json"));
 
         assertThat(result.findings()).isEmpty();
-        assertThat(result.configuration().orElseThrow().hooks("PostFailoverProcesses"))
+        assertThat(result.configuration().orElseThrow().hooks(HookPoint.POST_FAILOVER))
                 .hasSize(2);
     }
 

@@ -2,6 +2,8 @@ package io.quorate.config;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.quorate.settings.ProcessKeys;
+import io.quorate.settings.TopologyKeys;
 import java.nio.file.Path;
 import java.util.function.Supplier;
 import org.junit.jupiter.api.Test;
@@ -22,18 +24,19 @@ class LiveConfigurationTest {
 
     @Test
     void partsAreMadeAnewFromWhatNeedsNoRestart() {
-        Supplier<String> user = live.part(c -> c.text("MySQLTopologyUser") + " at " + c.text("ListenAddress"));
+        Supplier<String> user =
+                live.part(c -> c.get(TopologyKeys.MYSQL_TOPOLOGY_USER) + " at " + c.get(ProcessKeys.LISTEN_ADDRESS));
         text = "{\"MySQLTopologyUser\": \"b\", \"ListenAddress\": \":2\"}";
         live.reload();
 
         assertThat(user.get()).isEqualTo("b at :1");
-        assertThat(live.current().text("MySQLTopologyUser")).isEqualTo("b");
+        assertThat(live.current().get(TopologyKeys.MYSQL_TOPOLOGY_USER)).isEqualTo("b");
         assertThat(changes).isEqualTo(1);
     }
 
     @Test
     void aBadFileChangesNothing() {
-        Supplier<String> user = live.part(c -> c.text("MySQLTopologyUser"));
+        Supplier<String> user = live.part(c -> c.get(TopologyKeys.MYSQL_TOPOLOGY_USER));
         text = "{\"MySQLTopologyUser\": 5}";
 
         assertThat(live.reload()).isInstanceOf(Reconfiguration.Refused.class);
@@ -44,9 +47,9 @@ class LiveConfigurationTest {
     /** Such as a webhook whose file of authorities is missing: nothing is half taken over. */
     @Test
     void aPartThatCannotBeMadeKeepsAllOthersAsTheyWere() {
-        Supplier<String> user = live.part(c -> c.text("MySQLTopologyUser"));
+        Supplier<String> user = live.part(c -> c.get(TopologyKeys.MYSQL_TOPOLOGY_USER));
         Supplier<String> strict = live.part(c -> {
-            if (c.text("MySQLTopologyUser").equals("b")) {
+            if (c.get(TopologyKeys.MYSQL_TOPOLOGY_USER).equals("b")) {
                 throw new IllegalArgumentException("b is nobody");
             }
             return "fine";
@@ -59,7 +62,7 @@ class LiveConfigurationTest {
                 .containsExactly("error: b is nobody");
         assertThat(user.get()).isEqualTo("a");
         assertThat(strict.get()).isEqualTo("fine");
-        assertThat(live.current().text("MySQLTopologyUser")).isEqualTo("a");
+        assertThat(live.current().get(TopologyKeys.MYSQL_TOPOLOGY_USER)).isEqualTo("a");
     }
 
     /** A file that the configuration names may have changed. */

@@ -2,10 +2,9 @@ package io.quorate.config;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.quorate.analysis.AnalysisSettings;
 import io.quorate.analysis.Confirmation;
-import io.quorate.config.mapping.ToAnalysis;
 import io.quorate.config.mapping.ToMysql;
-import io.quorate.config.mapping.ToRecovery;
 import io.quorate.config.mapping.ToSupervision;
 import io.quorate.model.InstanceKey;
 import io.quorate.mysql.Settings;
@@ -84,7 +83,7 @@ class MappingTest {
     }
 
     private Confirmation confirmation(String json) {
-        return ToAnalysis.settings(files.good(json)).confirmation();
+        return AnalysisSettings.of(files.good(json)).confirmation();
     }
 
     @Test
@@ -124,7 +123,7 @@ class MappingTest {
     }
 
     private RecoveryPolicy policy(String text) {
-        return ToRecovery.policy(files.good(text), "node1");
+        return RecoveryPolicy.of(files.good(text), "node1");
     }
 
     private Settings.Tls tls(String text) {

@@ -8,7 +8,7 @@ import com.fasterxml.jackson.databind.DeserializationFeature;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.json.JsonMapper;
 import com.fasterxml.jackson.databind.node.ObjectNode;
-import io.quorate.config.catalogue.Catalogue;
+import io.quorate.settings.Catalogue;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.HashSet;

@@ -2,6 +2,11 @@ package io.quorate.config;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.quorate.settings.BackendKeys;
+import io.quorate.settings.ClassificationKeys;
+import io.quorate.settings.Key;
+import io.quorate.settings.RecoveryKeys;
+import io.quorate.settings.TopologyKeys;
 import java.nio.file.Path;
 import java.time.Duration;
 import org.junit.jupiter.api.Test;
@@ -19,24 +24,24 @@ class OldNamesTest {
     @Test
     void theNewNameCountsEvenWhereTheOldOneHasAnotherDefault() {
         assertThat(files.good("{\"DetachLostReplicasAfterMasterFailover\": false}")
-                        .flag("DetachLostReplicasAfterMasterFailover"))
+                        .get(RecoveryKeys.DETACH_LOST_REPLICAS_AFTER_MASTER_FAILOVER))
                 .isFalse();
-        assertThat(files.good("{}").flag("DetachLostReplicasAfterMasterFailover"))
+        assertThat(files.good("{}").get(RecoveryKeys.DETACH_LOST_REPLICAS_AFTER_MASTER_FAILOVER))
                 .isTrue();
     }
 
     @Test
     void theOldNameAloneCounts() {
         assertThat(files.good("{\"DetachLostSlavesAfterMasterFailover\": false}")
-                        .flag("DetachLostReplicasAfterMasterFailover"))
+                        .get(RecoveryKeys.DETACH_LOST_REPLICAS_AFTER_MASTER_FAILOVER))
                 .isFalse();
         assertThat(files.good("{\"MasterFailoverDetachSlaveMasterHost\": true}")
-                        .flag("MasterFailoverDetachReplicaMasterHost"))
+                        .get(RecoveryKeys.MASTER_FAILOVER_DETACH_REPLICA_MASTER_HOST))
                 .isTrue();
-        assertThat(files.good("{\"SlaveLagQuery\": \"select 1\"}").text("ReplicationLagQuery"))
+        assertThat(files.good("{\"SlaveLagQuery\": \"select 1\"}").get(ClassificationKeys.REPLICATION_LAG_QUERY))
                 .isEqualTo("select 1");
         assertThat(files.good("{\"PostponeSlaveRecoveryOnLagMinutes\": 5}")
-                        .duration("PostponeReplicaRecoveryOnLagMinutes"))
+                        .duration(RecoveryKeys.POSTPONE_REPLICA_RECOVERY_ON_LAG_MINUTES))
                 .isEqualTo(Duration.ofMinutes(5));
     }
 
@@ -59,20 +64,20 @@ class OldNamesTest {
     @Test
     void bothNamesWithTheSameValueAreFine() {
         assertThat(files.good("{\"ReplicationLagQuery\": \"a\", \"SlaveLagQuery\": \"a\"}")
-                        .text("ReplicationLagQuery"))
+                        .get(ClassificationKeys.REPLICATION_LAG_QUERY))
                 .isEqualTo("a");
     }
 
     @Test
     void anEmptyOldNameSaysNothing() {
         assertThat(files.good("{\"ReplicationLagQuery\": \"a\", \"SlaveLagQuery\": \"\"}")
-                        .text("ReplicationLagQuery"))
+                        .get(ClassificationKeys.REPLICATION_LAG_QUERY))
                 .isEqualTo("a");
         assertThat(files.good("{\"ReplicationLagQuery\": \"\", \"SlaveLagQuery\": \"b\"}")
-                        .text("ReplicationLagQuery"))
+                        .get(ClassificationKeys.REPLICATION_LAG_QUERY))
                 .isEqualTo("b");
         assertThat(files.good("""
-                        {"PostponeReplicaRecoveryOnLagMinutes": 3, "PostponeSlaveRecoveryOnLagMinutes": 0}""").integer("PostponeReplicaRecoveryOnLagMinutes"))
+                        {"PostponeReplicaRecoveryOnLagMinutes": 3, "PostponeSlaveRecoveryOnLagMinutes": 0}""").get(RecoveryKeys.POSTPONE_REPLICA_RECOVERY_ON_LAG_MINUTES))
                 .isEqualTo(3);
     }
 
@@ -81,13 +86,14 @@ class OldNamesTest {
         files.write("1.json", "{\"PostponeSlaveRecoveryOnLagMinutes\": 2, \"SlaveLagQuery\": \"a\"}")
                 .write("2.json", "{\"PostponeReplicaRecoveryOnLagMinutes\": 1, \"SlaveLagQuery\": \"\"}");
         Configuration merged = files.load("1.json", "2.json").configuration().orElseThrow();
-        assertThat(merged.integer("PostponeReplicaRecoveryOnLagMinutes")).isEqualTo(1);
-        assertThat(merged.text("ReplicationLagQuery")).isEqualTo("a");
+        assertThat(merged.get(RecoveryKeys.POSTPONE_REPLICA_RECOVERY_ON_LAG_MINUTES))
+                .isEqualTo(1);
+        assertThat(merged.get(ClassificationKeys.REPLICATION_LAG_QUERY)).isEqualTo("a");
     }
 
     @Test
     void theMinutesOfTheRecoveryBlockCountWhenTheSecondsAreAbsentOrZero() {
-        String key = "RecoveryPeriodBlockSeconds";
+        Key<Integer> key = RecoveryKeys.RECOVERY_PERIOD_BLOCK_SECONDS;
         assertThat(files.good("{\"RecoveryPeriodBlockMinutes\": 5}").duration(key))
                 .isEqualTo(Duration.ofMinutes(5));
         assertThat(files.good("{\"RecoveryPeriodBlockMinutes\": 5, \"RecoveryPeriodBlockSeconds\": 0}")
@@ -102,7 +108,7 @@ class OldNamesTest {
 
     @Test
     void theDowntimeOfLostServersIsHonoured() {
-        String key = "MasterFailoverLostInstancesDowntimeMinutes";
+        Key<Integer> key = RecoveryKeys.MASTER_FAILOVER_LOST_INSTANCES_DOWNTIME_MINUTES;
         assertThat(files.good("{}").duration(key)).isEqualTo(Duration.ofDays(365));
         assertThat(files.good("{\"MasterFailoverLostInstancesDowntimeMinutes\": 30}")
                         .duration(key))
@@ -119,7 +125,7 @@ class OldNamesTest {
             assertThat(note.severity()).isEqualTo(Finding.Severity.NOTE);
             assertThat(note.message()).contains("FailureAgreement");
         });
-        assertThat(result.configuration().orElseThrow().text("FailureAgreement"))
+        assertThat(result.configuration().orElseThrow().get(RecoveryKeys.FAILURE_AGREEMENT))
                 .isEqualTo("leader");
     }
 
@@ -133,16 +139,22 @@ class OldNamesTest {
                   "ConnectTimeoutSeconds": 4, "EnvironmentPattern": "(x)", "SkipDatabaseUpdate": true,
                   "MaxPoolConnections": 7, "EnableAdaptor": ["mysql"]
                 }""");
-        assertThat(configuration.text("BackendDB")).isEqualTo("sqlite");
-        assertThat(configuration.text("MySQLOrchestratorHost")).isEqualTo("db");
-        assertThat(configuration.integer("MySQLOrchestratorPort")).isEqualTo(3307);
-        assertThat(configuration.text("MySQLOrchestratorDatabase")).isEqualTo("ham");
-        assertThat(configuration.secret("MySQLOrchestratorPassword").reveal()).isEqualTo("p");
-        assertThat(configuration.text("MySQLTopologyUser")).isEqualTo("t");
-        assertThat(configuration.secret("MySQLTopologyPassword").reveal()).isEqualTo("q");
-        assertThat(configuration.duration("MySQLConnectTimeoutSeconds")).isEqualTo(Duration.ofSeconds(4));
-        assertThat(configuration.pattern("PhysicalEnvironmentPattern")).isPresent();
-        assertThat(configuration.flag("SkipOrchestratorDatabaseUpdate")).isTrue();
-        assertThat(configuration.integer("MySQLOrchestratorMaxPoolConnections")).isEqualTo(7);
+        assertThat(configuration.get(BackendKeys.BACKEND_DB)).isEqualTo("sqlite");
+        assertThat(configuration.get(BackendKeys.MYSQL_ORCHESTRATOR_HOST)).isEqualTo("db");
+        assertThat(configuration.get(BackendKeys.MYSQL_ORCHESTRATOR_PORT)).isEqualTo(3307);
+        assertThat(configuration.get(BackendKeys.MYSQL_ORCHESTRATOR_DATABASE)).isEqualTo("ham");
+        assertThat(configuration.get(BackendKeys.MYSQL_ORCHESTRATOR_PASSWORD).reveal())
+                .isEqualTo("p");
+        assertThat(configuration.get(TopologyKeys.MYSQL_TOPOLOGY_USER)).isEqualTo("t");
+        assertThat(configuration.get(TopologyKeys.MYSQL_TOPOLOGY_PASSWORD).reveal())
+                .isEqualTo("q");
+        assertThat(configuration.duration(BackendKeys.MYSQL_CONNECT_TIMEOUT_SECONDS))
+                .isEqualTo(Duration.ofSeconds(4));
+        assertThat(configuration.pattern(ClassificationKeys.PHYSICAL_ENVIRONMENT_PATTERN))
+                .isPresent();
+        assertThat(configuration.get(BackendKeys.SKIP_ORCHESTRATOR_DATABASE_UPDATE))
+                .isTrue();
+        assertThat(configuration.get(BackendKeys.MYSQL_ORCHESTRATOR_MAX_POOL_CONNECTIONS))
+                .isEqualTo(7);
     }
 }

@@ -4,6 +4,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.config.Reconfiguration.Accepted;
 import io.quorate.config.Reconfiguration.Refused;
+import io.quorate.settings.DiscoveryKeys;
+import io.quorate.settings.HttpSecurityKeys;
+import io.quorate.settings.ProcessKeys;
+import io.quorate.settings.TopologyKeys;
 import java.nio.file.Path;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -35,8 +39,8 @@ class ReconfigurationTest {
         Accepted outcome = accepted(running, "{\"ListenAddress\": \":2\", \"MySQLTopologyUser\": \"b\"}");
         assertThat(outcome.effective()).containsExactly("MySQLTopologyUser");
         assertThat(outcome.needRestart()).containsExactly("ListenAddress");
-        assertThat(outcome.next().text("MySQLTopologyUser")).isEqualTo("b");
-        assertThat(outcome.next().text("ListenAddress")).isEqualTo(":1");
+        assertThat(outcome.next().get(TopologyKeys.MYSQL_TOPOLOGY_USER)).isEqualTo("b");
+        assertThat(outcome.next().get(ProcessKeys.LISTEN_ADDRESS)).isEqualTo(":1");
     }
 
     @Test
@@ -54,8 +58,9 @@ class ReconfigurationTest {
         Configuration running = files.good("{\"UnseenInstanceForgetHours\": 5, \"PowerAuthUsers\": [\"a\"]}");
         Accepted outcome = accepted(running, "{}");
         assertThat(outcome.effective()).containsExactlyInAnyOrder("UnseenInstanceForgetHours", "PowerAuthUsers");
-        assertThat(outcome.next().integer("UnseenInstanceForgetHours")).isEqualTo(240);
-        assertThat(outcome.next().texts("PowerAuthUsers")).containsExactly("*");
+        assertThat(outcome.next().get(DiscoveryKeys.UNSEEN_INSTANCE_FORGET_HOURS))
+                .isEqualTo(240);
+        assertThat(outcome.next().get(HttpSecurityKeys.POWER_AUTH_USERS)).containsExactly("*");
     }
 
     @Test

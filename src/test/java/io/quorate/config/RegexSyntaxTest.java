@@ -3,6 +3,7 @@ package io.quorate.config;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.model.UserPattern;
+import io.quorate.settings.HostPattern;
 import java.util.regex.PatternSyntaxException;
 import org.assertj.core.api.Assertions;
 import org.junit.jupiter.api.Test;

@@ -2,8 +2,8 @@ package io.quorate.config;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.quorate.config.catalogue.Catalogue;
-import io.quorate.config.catalogue.Key;
+import io.quorate.settings.Catalogue;
+import io.quorate.settings.Key;
 import java.nio.file.Path;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
@@ -31,7 +31,7 @@ class SecretsTest {
 
     @Test
     void aSecretIsInNoMessageWhateverIsWrongWithIt() {
-        for (Key key : Catalogue.keys()) {
+        for (Key<?> key : Catalogue.keys()) {
             if (key.isSecret()) {
                 String name = "{\"" + key.name() + "\": ";
                 assertHidden(name + "\"" + PASSWORD + "\"}");

@@ -2,6 +2,7 @@ package io.quorate.config;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.quorate.settings.ProcessKeys;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -82,6 +83,6 @@ class SecurityChecksTest {
     void theQuickStartBindsToLoopback() throws IOException {
         Configuration quickStart = files.withVariables(Map.of("QUORATE_TOPOLOGY_PASSWORD", "p"))
                 .good(Files.readString(Path.of("conf/quorate-sqlite.conf.json")));
-        assertThat(quickStart.text("ListenAddress")).isEqualTo("127.0.0.1:3000");
+        assertThat(quickStart.get(ProcessKeys.LISTEN_ADDRESS)).isEqualTo("127.0.0.1:3000");
     }
 }

@@ -3,6 +3,11 @@ package io.quorate.config;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.hooks.HookForm;
+import io.quorate.hooks.HookPoint;
+import io.quorate.settings.ClassificationKeys;
+import io.quorate.settings.DiscoveryKeys;
+import io.quorate.settings.ProcessKeys;
+import io.quorate.settings.TopologyKeys;
 import java.nio.file.Path;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
@@ -18,7 +23,7 @@ class SubstitutionTest {
     }
 
     private String text(String written) {
-        return files.good("{\"WebMessage\": \"" + written + "\"}").text("WebMessage");
+        return files.good("{\"WebMessage\": \"" + written + "\"}").get(ProcessKeys.WEB_MESSAGE);
     }
 
     @Test
@@ -60,7 +65,8 @@ class SubstitutionTest {
     @Test
     void theTwoOldPasswordsMayBeEmptyWithAWarning() {
         String text = "{\"MySQLTopologyPassword\": \"${NOPE}\"}";
-        assertThat(files.good(text).secret("MySQLTopologyPassword").isEmpty()).isTrue();
+        assertThat(files.good(text).get(TopologyKeys.MYSQL_TOPOLOGY_PASSWORD).isEmpty())
+                .isTrue();
         assertThat(files.warnings(text)).singleElement().asString().contains("NOPE is not set, so this is empty");
         assertThat(files.errors("{\"MySQLTopologyPassword\": \"${env:NOPE}\"}")).hasSize(1);
     }
@@ -68,7 +74,7 @@ class SubstitutionTest {
     @Test
     void textBesideAVariableInAPasswordIsKept() {
         assertThat(files.good("{\"MySQLTopologyPassword\": \"a${NAME}b\"}")
-                        .secret("MySQLTopologyPassword")
+                        .get(TopologyKeys.MYSQL_TOPOLOGY_PASSWORD)
                         .reveal())
                 .isEqualTo("avalueb");
     }
@@ -77,17 +83,17 @@ class SubstitutionTest {
     void replacesInsideListsAndObjects() {
         Configuration configuration = files.good("""
                 {"DiscoverySeeds": ["${NAME}:${PORT}"], "ClusterNameToAlias": {"x": "${NAME}"}}""");
-        assertThat(configuration.texts("DiscoverySeeds")).containsExactly("value:3307");
-        assertThat(configuration.mapping("ClusterNameToAlias")).containsEntry("x", "value");
+        assertThat(configuration.get(DiscoveryKeys.DISCOVERY_SEEDS)).containsExactly("value:3307");
+        assertThat(configuration.get(ClassificationKeys.CLUSTER_NAME_TO_ALIAS)).containsEntry("x", "value");
     }
 
     @Test
     void numbersAndFlagsMayComeFromVariables() {
         Configuration configuration = files.good("""
                 {"DefaultInstancePort": "${PORT}", "Debug": "${ON}", "InstancePollSeconds": "${env:X:-7}"}""");
-        assertThat(configuration.integer("DefaultInstancePort")).isEqualTo(3307);
-        assertThat(configuration.flag("Debug")).isTrue();
-        assertThat(configuration.integer("InstancePollSeconds")).isEqualTo(7);
+        assertThat(configuration.get(TopologyKeys.DEFAULT_INSTANCE_PORT)).isEqualTo(3307);
+        assertThat(configuration.get(ProcessKeys.DEBUG)).isTrue();
+        assertThat(configuration.get(DiscoveryKeys.INSTANCE_POLL_SECONDS)).isEqualTo(7);
         assertThat(files.errors("{\"DefaultInstancePort\": \"${NAME}\"}")).hasSize(1);
     }
 
@@ -95,7 +101,7 @@ class SubstitutionTest {
     void hooksLeaveVariablesOfTheShellAlone() {
         Configuration configuration = files.good("""
                 {"PostFailoverProcesses": ["echo ${ORC_FAILED_HOST} ${NAME} ${env:NAME} ${X:-y} $${z}"]}""");
-        assertThat(configuration.hooks("PostFailoverProcesses"))
+        assertThat(configuration.hooks(HookPoint.POST_FAILOVER))
                 .containsExactly(HookForm.text("echo ${ORC_FAILED_HOST} ${NAME} value ${X:-y} $${z}"));
     }
 

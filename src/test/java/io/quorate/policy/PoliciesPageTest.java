@@ -8,7 +8,7 @@ import java.nio.file.Path;
 import java.util.stream.Collectors;
 import org.junit.jupiter.api.Test;
 
-/** {@code docs/recovery/policies.md} has each setting. To write it anew: run with {@code -Dquorate.write-docs=true}. */
+/** {@code docs/recovery/policies.md} has each setting. To write it anew: run with {@code -Dquorate.write=true}. */
 class PoliciesPageTest {
 
     private static final Path PAGE = Path.of("docs/recovery/policies.md");
@@ -18,7 +18,7 @@ class PoliciesPageTest {
     @Test
     void hasEachSettingWithItsKey() throws IOException {
         StringBuilder table = new StringBuilder("| Setting | Value | Inherited from | What |\n|---|---|---|---|\n");
-        for (Setting setting : Setting.values()) {
+        for (Setting setting : Setting.ALL) {
             String keys = setting.keys().stream().map(key -> "`" + key + "`").collect(Collectors.joining(", "));
             table.append("| `" + setting.label() + "` | " + setting.expectation() + " | " + keys + " | "
                     + setting.description() + " |\n");
@@ -26,7 +26,7 @@ class PoliciesPageTest {
         String page = Files.readString(PAGE);
         int from = page.indexOf(BEGIN) + BEGIN.length();
         int to = page.indexOf(END);
-        if (Boolean.getBoolean("quorate.write-docs")) {
+        if (Boolean.getBoolean("quorate.write")) {
             Files.writeString(PAGE, page.substring(0, from) + table + page.substring(to));
             return;
         }

@@ -2,13 +2,15 @@ package io.quorate.policy;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.quorate.model.ClusterFilter;
 import io.quorate.model.RecoveryKind;
 import io.quorate.recovery.plan.KindRule;
 import io.quorate.recovery.plan.RecoveryPolicy.RelayLogs;
-import io.quorate.recovery.plan.RecoveryPolicy.Scope;
 import io.quorate.recovery.plan.outlook.Readiness;
 import io.quorate.recovery.plan.outlook.Scenes;
+import io.quorate.settings.ClassificationKeys;
+import io.quorate.settings.Key;
+import io.quorate.settings.RecoveryKeys;
+import io.quorate.settings.Values;
 import io.quorate.statemachine.ClusterBook;
 import io.quorate.statemachine.ClusterChange;
 import io.quorate.statemachine.ClusterState;
@@ -21,50 +23,66 @@ import java.util.TreeSet;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
-import org.junit.jupiter.params.provider.EnumSource;
+import org.junit.jupiter.params.provider.MethodSource;
 
 class SettingTest {
 
     private static final Setting.Cluster SHOP = new Setting.Cluster("db1:3306", "shop");
 
     /** A value of each that is not the default. */
-    private static final Map<Setting, String> OTHER = Map.ofEntries(
-            Map.entry(Setting.RECOVER_PRIMARY, "true"),
-            Map.entry(Setting.RECOVER_INTERMEDIATE, "true"),
-            Map.entry(Setting.OPEN_READ_ONLY, "true"),
-            Map.entry(Setting.SEMI_SYNC, "exact"),
-            Map.entry(Setting.RECOVERY_BLOCK, "90"),
-            Map.entry(Setting.DETECTION_BLOCK, "5"),
-            Map.entry(Setting.SAME_DATA_CENTER, "true"),
-            Map.entry(Setting.SAME_REGION, "true"),
-            Map.entry(Setting.LAG_LIMIT, "3"),
-            Map.entry(Setting.RELAY_LOGS, "wait-long"),
-            Map.entry(Setting.NEVER_PROMOTE, "^backup|:3307$"),
-            Map.entry(Setting.MOVE_EVENTS, "false"),
-            Map.entry(Setting.REPLACE_REFUSING, "120"),
-            Map.entry(Setting.REFUSE_KNOWN_LOSS, "true"),
-            Map.entry(Setting.PREVENT_LAST_RESORT, "true"),
-            Map.entry(Setting.ALLOW_FILTERED, "true"),
-            Map.entry(Setting.REPLACE_UNWRITABLE, "true"),
-            Map.entry(Setting.RECONNECT_STUCK, "true"),
-            Map.entry(Setting.RECOVER_WRITABLE_REPLICAS, "true"),
-            Map.entry(Setting.CONFIRMATION_ATTEMPTS, "4"),
-            Map.entry(Setting.CONFIRMATION_WINDOW, "20"),
-            Map.entry(Setting.CONFIRMATION_REPLICAS, "2"),
-            Map.entry(Setting.STALL, "3"),
-            Map.entry(Setting.ON_RETURN, "attach"),
-            Map.entry(Setting.HOOK_SET, "payments"),
-            Map.entry(Setting.CREDENTIAL_SET, "payments"));
+    private static final Map<String, String> OTHER = Map.ofEntries(
+            Map.entry("recoverPrimary", "true"),
+            Map.entry("recoverIntermediate", "true"),
+            Map.entry("openReadOnlyPrimary", "true"),
+            Map.entry("semiSync", "exact"),
+            Map.entry("recoveryBlockSeconds", "90"),
+            Map.entry("detectionBlockMinutes", "5"),
+            Map.entry("sameDataCenter", "true"),
+            Map.entry("sameRegion", "true"),
+            Map.entry("promotionLagLimitMinutes", "3"),
+            Map.entry("relayLogs", "wait-long"),
+            Map.entry("neverPromote", "^backup|:3307$"),
+            Map.entry("moveScheduledEvents", "false"),
+            Map.entry("replaceRefusingPrimarySeconds", "120"),
+            Map.entry("refuseKnownLoss", "true"),
+            Map.entry("preventLastResort", "true"),
+            Map.entry("allowFiltered", "true"),
+            Map.entry("replaceUnwritablePrimary", "true"),
+            Map.entry("reconnectStuckReplicas", "true"),
+            Map.entry("recoverWritableReplicas", "true"),
+            Map.entry("confirmationAttempts", "4"),
+            Map.entry("confirmationSeconds", "20"),
+            Map.entry("confirmationReplicas", "2"),
+            Map.entry("stallSeconds", "3"),
+            Map.entry("onReturn", "attach"),
+            Map.entry("hookSet", "payments"),
+            Map.entry("credentialSet", "payments"));
+
+    static Set<String> labels() {
+        return OTHER.keySet();
+    }
+
+    private static ConfiguredPolicy configuredWith(Key<?> changed, Object value) {
+        Values values = new Values() {
+            @Override
+            @SuppressWarnings("unchecked")
+            public <T> T get(Key<T> key) {
+                return key.equals(changed) ? (T) value : key.initial();
+            }
+        };
+        return new ConfiguredPolicy(values, Set.of(changed.name()), "quorate");
+    }
 
     @ParameterizedTest
-    @EnumSource
-    void whatIsSetIsRead(Setting setting) {
-        String value = OTHER.get(setting);
-        ClusterPolicy policy = ClusterPolicy.DEFAULT.overriddenBy(Map.of(setting.label(), value));
+    @MethodSource("labels")
+    void whatIsSetIsRead(String label) {
+        Setting setting = Setting.labelled(label).orElseThrow();
+        String value = OTHER.get(label);
+        ClusterPolicy policy = ConfiguredPolicy.DEFAULT.forCluster(Map.of(setting.label(), value));
         assertThat(setting.in(ClusterPolicy.DEFAULT, SHOP)).isNotEqualTo(value);
         assertThat(setting.in(policy, SHOP)).isEqualTo(value);
-        for (Setting other : Setting.values()) {
-            if (other != setting) {
+        for (Setting other : Setting.ALL) {
+            if (!other.equals(setting)) {
                 assertThat(other.in(policy, SHOP))
                         .as("%s is not touched", other)
                         .isEqualTo(other.in(ClusterPolicy.DEFAULT, SHOP));
@@ -75,16 +93,20 @@ class SettingTest {
     @Test
     void theKeyThatStandsInTheFileIsNamedFirst() {
         Set<String> given = Set.of("DelayMasterPromotionIfSQLThreadNotUpToDate");
-        assertThat(new ConfiguredPolicy(ClusterPolicy.DEFAULT, given, Map.of(), false).keys(Setting.RELAY_LOGS))
+        assertThat(new ConfiguredPolicy(Values.DEFAULTS, given, "")
+                        .keys(Setting.labelled("relayLogs").orElseThrow()))
                 .containsExactly(
                         "DelayMasterPromotionIfSQLThreadNotUpToDate", "FailMasterPromotionIfSQLThreadNotUpToDate");
     }
 
     @Test
     void aClusterMayHaveItsPrimaryLeftClosedWhereAllOthersAreOpened() {
-        ClusterPolicy everywhere = ClusterPolicy.DEFAULT.overriddenBy(Map.of("openReadOnlyPrimary", "true"));
-        ClusterPolicy here = everywhere.overriddenBy(Map.of("openReadOnlyPrimary", "false"));
-        assertThat(KindRule.of(RecoveryKind.WRITABILITY, everywhere.recovery()).objection())
+        ConfiguredPolicy everywhere = configuredWith(RecoveryKeys.RECOVER_NON_WRITEABLE_MASTER, true);
+        ClusterPolicy here = everywhere.forCluster(Map.of("openReadOnlyPrimary", "false"));
+        assertThat(KindRule.of(
+                                RecoveryKind.WRITABILITY,
+                                everywhere.forCluster(Map.of()).recovery())
+                        .objection())
                 .isEmpty();
         assertThat(KindRule.of(RecoveryKind.WRITABILITY, here.recovery()).objection())
                 .contains(
@@ -104,25 +126,26 @@ class SettingTest {
         "onReturn, sometimes"
     })
     void whatIsNoValueIsRefused(String label, String value) {
-        assertThat(Setting.labelled(label).orElseThrow().set(ClusterPolicy.DEFAULT, value))
-                .isEmpty();
+        assertThat(Setting.labelled(label).orElseThrow().parse(value)).isEmpty();
     }
 
     @Test
     void whatOnlyANewerNodeUnderstandsChangesNothing() {
-        assertThat(ClusterPolicy.DEFAULT.overriddenBy(Map.of("tea", "strong", "onReturn", "sometimes")))
-                .isEqualTo(ClusterPolicy.DEFAULT);
+        assertThat(ConfiguredPolicy.DEFAULT
+                        .forCluster(Map.of("tea", "strong", "onReturn", "sometimes"))
+                        .values())
+                .isEqualTo(ConfiguredPolicy.DEFAULT.forCluster(Map.of()).values());
     }
 
     @Test
     void whatIsNotSetIsAsConfigured() {
-        ClusterPolicy configured =
-                ClusterPolicy.DEFAULT.with(Scope.DEFAULT.withPrimaries(ClusterFilter.of(List.of("alias=shop"))));
+        ConfiguredPolicy configured =
+                configuredWith(RecoveryKeys.RECOVER_MASTER_CLUSTER_FILTERS, List.of("alias=shop"));
         ClusterState state = new ClusterChange.Identify("db1:3306", "c-1", "shop", new TreeSet<>())
                 .applyTo(ClusterState.EMPTY)
                 .state();
         assertThat(new SetPolicies(() -> configured, state::clusters).of("db1:3306"))
-                .isEqualTo(configured);
+                .isEqualTo(configured.forCluster(Map.of()));
 
         Map<String, String> settings = Map.of("recoverPrimary", "false", "relayLogs", "refuse");
         ClusterBook book = new ClusterChange.SetPolicy("c-1", true, new TreeMap<>(settings))
@@ -130,7 +153,7 @@ class SettingTest {
                 .state()
                 .clusters();
         SetPolicies policies = new SetPolicies(() -> configured, () -> book);
-        assertThat(policies.of("db2:3306")).isEqualTo(configured);
+        assertThat(policies.of("db2:3306")).isEqualTo(configured.forCluster(Map.of()));
         ClusterPolicy policy = policies.of("db1:3306");
         assertThat(policy.recovery().scope().primaries().covers("db1:3306", "shop"))
                 .isFalse();
@@ -145,7 +168,7 @@ class SettingTest {
         assertThat(without.objection("promotionLagLimitMinutes", "60").orElseThrow())
                 .startsWith("'promotionLagLimitMinutes' is '60', but ReplicationLagQuery is empty");
         assertThat(without.objection("promotionLagLimitMinutes", "0")).isEmpty();
-        ConfiguredPolicy asking = new ConfiguredPolicy(without.policy(), without.given(), without.sets(), true);
+        ConfiguredPolicy asking = configuredWith(ClassificationKeys.REPLICATION_LAG_QUERY, "select 1");
         assertThat(asking.objection("promotionLagLimitMinutes", "60")).isEmpty();
     }
 
@@ -153,7 +176,7 @@ class SettingTest {
     @Test
     void anObjectionNamesTheSettingThatDecided() {
         ClusterPolicy policy =
-                ClusterPolicy.DEFAULT.with(Scenes.EVERYWHERE).overriddenBy(Map.of("neverPromote", "db[23]"));
+                ConfiguredPolicy.DEFAULT.forCluster(Map.of("recoverPrimary", "true", "neverPromote", "db[23]"));
         assertThat(Readiness.of(Scenes.of("db1 primary writable\n+ db2\n+ db3", policy.recovery()))
                         .sentence())
                 .contains("db2:3306: neverPromote of the cluster's policy names it (db[23])");

@@ -7,7 +7,6 @@ import io.quorate.policy.ConfiguredPolicy;
 import io.quorate.policy.ConfiguredPolicy.Source;
 import io.quorate.policy.Setting;
 import io.quorate.readmodel.ClusterView;
-import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -50,12 +49,12 @@ public record PolicyDocument(
 
     /** @param settings what is set for the cluster alone */
     public static PolicyDocument of(ClusterView cluster, ConfiguredPolicy configured, Map<String, String> settings) {
-        ClusterPolicy policy = configured.policy().overriddenBy(settings);
+        ClusterPolicy policy = configured.forCluster(settings);
         Setting.Cluster names = new Setting.Cluster(cluster.name(), cluster.alias());
         return new PolicyDocument(
                 cluster.name(),
                 cluster.id(),
-                Arrays.stream(Setting.values())
+                Setting.ALL.stream()
                         .map(setting -> new SettingDocument(
                                 setting.label(),
                                 setting.in(policy, names),

@@ -6,6 +6,9 @@ import io.quorate.app.process.ErrorText;
 import io.quorate.config.Configuration;
 import io.quorate.config.mapping.ToHttp;
 import io.quorate.http.server.Certificates;
+import io.quorate.settings.HttpSecurityKeys;
+import io.quorate.settings.ProcessKeys;
+import io.quorate.settings.RaftKeys;
 import java.io.IOException;
 import java.net.URI;
 import java.net.URLEncoder;
@@ -72,13 +75,13 @@ public final class AccessTokenCommand implements Callable<Integer> {
     private HttpResponse<String> ask(Configuration c) throws IOException, InterruptedException {
         HttpClient.Builder client = HttpClient.newBuilder().connectTimeout(LIMIT);
         ToHttp.encryption(c).map(Certificates::forOtherNodes).ifPresent(client::sslContext);
-        URI uri = URI.create(base(c) + c.text("URLPrefix") + "/api/generate-access-token/"
+        URI uri = URI.create(base(c) + c.get(ProcessKeys.URL_PREFIX) + "/api/generate-access-token/"
                 + URLEncoder.encode(owner, StandardCharsets.UTF_8).replace("+", "%20") + "?reentrant=" + isReentrant);
         HttpRequest.Builder request =
                 HttpRequest.newBuilder(uri).timeout(LIMIT).POST(HttpRequest.BodyPublishers.noBody());
-        if (!c.text("HTTPAuthUser").isEmpty()) {
-            String pair =
-                    c.text("HTTPAuthUser") + ":" + c.secret("HTTPAuthPassword").reveal();
+        if (!c.get(HttpSecurityKeys.HTTP_AUTH_USER).isEmpty()) {
+            String pair = c.get(HttpSecurityKeys.HTTP_AUTH_USER) + ":"
+                    + c.get(HttpSecurityKeys.HTTP_AUTH_PASSWORD).reveal();
             request.header(
                     "Authorization",
                     "Basic " + Base64.getEncoder().encodeToString(pair.getBytes(StandardCharsets.UTF_8)));
@@ -91,15 +94,16 @@ public final class AccessTokenCommand implements Callable<Integer> {
     }
 
     private static String base(Configuration c) throws IOException {
-        if (!c.text("HTTPAdvertise").isEmpty()) {
-            return c.text("HTTPAdvertise");
+        if (!c.get(RaftKeys.HTTP_ADVERTISE).isEmpty()) {
+            return c.get(RaftKeys.HTTP_ADVERTISE);
         }
-        if (!c.text("ListenSocket").isEmpty()) {
+        if (!c.get(ProcessKeys.LISTEN_SOCKET).isEmpty()) {
             throw new IOException("the node listens at a socket; ask it: curl -X POST --unix-socket "
-                    + c.text("ListenSocket") + " http://localhost/api/generate-access-token/NAME");
+                    + c.get(ProcessKeys.LISTEN_SOCKET) + " http://localhost/api/generate-access-token/NAME");
         }
         String host = ToHttp.settings(c).listenHost();
         boolean isAnywhere = host.isEmpty() || host.equals("0.0.0.0") || host.equals("[::]");
-        return (c.flag("UseSSL") ? "https://" : "http://") + (isAnywhere ? "127.0.0.1" : host) + ":" + ToHttp.port(c);
+        return (c.get(HttpSecurityKeys.USE_SSL) ? "https://" : "http://") + (isAnywhere ? "127.0.0.1" : host) + ":"
+                + ToHttp.port(c);
     }
 }

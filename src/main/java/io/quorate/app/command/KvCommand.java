@@ -13,6 +13,7 @@ import io.quorate.config.ConfigurationLoader;
 import io.quorate.config.LoadResult;
 import io.quorate.config.SecurityChecks;
 import io.quorate.config.Surroundings;
+import io.quorate.settings.HttpSecurityKeys;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -46,7 +47,7 @@ public final class KvCommand implements Callable<Integer> {
         Configuration given = valid(load(options.configFiles()));
         List<String> join = options.join(new PeerCheck(given)::isInCluster);
         Path folder = folder();
-        Configuration configuration = configuration(folder, join, given.flag("UseSSL"));
+        Configuration configuration = configuration(folder, join, given.get(HttpSecurityKeys.USE_SSL));
         SecurityChecks.of(configuration).forEach(spec.commandLine().getErr()::println);
         Node node = Node.start(configuration, NodeMode.KEYS_ONLY);
         NodeProcess process = NodeProcess.of(node, () -> leave(folder));

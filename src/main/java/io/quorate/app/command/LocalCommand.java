@@ -9,6 +9,10 @@ import io.quorate.config.LoadResult;
 import io.quorate.config.Surroundings;
 import io.quorate.config.mapping.ToHttp;
 import io.quorate.http.Settings;
+import io.quorate.settings.HttpSecurityKeys;
+import io.quorate.settings.ProcessKeys;
+import io.quorate.settings.RaftKeys;
+import io.quorate.settings.TopologyKeys;
 import java.io.PrintStream;
 import java.nio.file.Path;
 import java.util.List;
@@ -46,7 +50,7 @@ public final class LocalCommand {
             result.findings().forEach(err::println);
             return 1;
         }
-        if (configuration.get().flag("RaftEnabled") && !program.ignoresRaft()) {
+        if (configuration.get().get(RaftKeys.RAFT_ENABLED) && !program.ignoresRaft()) {
             return refuse(
                     "RaftEnabled: the configuration describes a node of a group, and this command would ask that"
                             + " node alone. Use quorate-client, which finds the leader, or give -ignore-raft-setup",
@@ -54,7 +58,7 @@ public final class LocalCommand {
         }
         Settings http = ToHttp.settings(configuration.get());
         ServerKey here =
-                new ServerKey(NodeIdentity.hostname(), configuration.get().integer("DefaultInstancePort"));
+                new ServerKey(NodeIdentity.hostname(), configuration.get().get(TopologyKeys.DEFAULT_INSTANCE_PORT));
         return program.run(address(configuration.get(), http), here, variables(configuration.get(), http));
     }
 
@@ -65,14 +69,14 @@ public final class LocalCommand {
 
     /** Where a node with this configuration is reached from its own machine. */
     private static String address(Configuration c, Settings http) {
-        Optional<String> socket = c.optionalText("ListenSocket");
+        Optional<String> socket = c.optionalText(ProcessKeys.LISTEN_SOCKET);
         if (socket.isPresent()) {
             return "unix:" + Path.of(socket.get()).toAbsolutePath()
                     + (http.urlPrefix().isEmpty() ? "" : ":" + http.urlPrefix());
         }
         String host = http.listenHost();
         boolean isEverywhere = host.isEmpty() || host.equals("0.0.0.0") || host.equals("::") || host.equals("[::]");
-        String scheme = c.flag("UseSSL") ? "https://" : "http://";
+        String scheme = c.get(HttpSecurityKeys.USE_SSL) ? "https://" : "http://";
         return scheme + (isEverywhere ? "127.0.0.1" : host) + ":" + http.listenPort() + http.urlPrefix();
     }
 
@@ -83,8 +87,8 @@ public final class LocalCommand {
             variables.put("QUORATE_AUTH_USER", http.authentication().user());
             variables.put("QUORATE_AUTH_PASSWORD", http.authentication().password());
         }
-        c.optionalText("SSLCAFile")
-                .filter(file -> c.flag("UseSSL"))
+        c.optionalText(HttpSecurityKeys.SSL_CA_FILE)
+                .filter(file -> c.get(HttpSecurityKeys.USE_SSL))
                 .ifPresent(file -> variables.put("QUORATE_CA", file));
         return variables;
     }

@@ -3,6 +3,7 @@ package io.quorate.app.kv;
 import io.quorate.config.Configuration;
 import io.quorate.config.mapping.ToHttp;
 import io.quorate.http.server.Certificates;
+import io.quorate.settings.HttpSecurityKeys;
 import java.io.IOException;
 import java.net.URI;
 import java.net.http.HttpClient;
@@ -27,13 +28,13 @@ public final class PeerCheck {
     public boolean isInCluster(String address) {
         HttpClient.Builder client = HttpClient.newBuilder().connectTimeout(TIMEOUT);
         ToHttp.encryption(configuration).map(Certificates::forOtherNodes).ifPresent(client::sslContext);
-        String scheme = configuration.flag("UseSSL") ? "https://" : "http://";
+        String scheme = configuration.get(HttpSecurityKeys.USE_SSL) ? "https://" : "http://";
         HttpRequest.Builder request = HttpRequest.newBuilder(URI.create(scheme + address + "/hraftd/raft/state"))
                 .timeout(TIMEOUT);
         configuration
-                .optionalText("HTTPAuthUser")
-                .map(user ->
-                        user + ":" + configuration.secret("HTTPAuthPassword").reveal())
+                .optionalText(HttpSecurityKeys.HTTP_AUTH_USER)
+                .map(user -> user + ":"
+                        + configuration.get(HttpSecurityKeys.HTTP_AUTH_PASSWORD).reveal())
                 .map(pair -> Base64.getEncoder().encodeToString(pair.getBytes(StandardCharsets.UTF_8)))
                 .ifPresent(encoded -> request.header("Authorization", "Basic " + encoded));
         try {

@@ -12,6 +12,8 @@ import io.quorate.config.mapping.ToRaft;
 import io.quorate.http.server.Certificates;
 import io.quorate.log.Group;
 import io.quorate.raft.actor.RaftNodeSettings;
+import io.quorate.settings.HttpSecurityKeys;
+import io.quorate.settings.RaftKeys;
 import java.io.IOException;
 import java.net.URI;
 import java.net.http.HttpClient;
@@ -65,12 +67,13 @@ public final class Joiner implements Runnable {
     private int roundsToWait;
 
     private Joiner(Configuration c, Group group, NodeMode duties) {
-        this.members = c.texts("RaftJoin");
+        this.members = c.get(RaftKeys.RAFT_JOIN);
         this.self = ToRaft.settings(c);
         this.group = group;
         this.duties = duties;
-        this.credentials = c.optionalText("HTTPAuthUser")
-                .map(user -> user + ":" + c.secret("HTTPAuthPassword").reveal());
+        this.credentials = c.optionalText(HttpSecurityKeys.HTTP_AUTH_USER)
+                .map(user ->
+                        user + ":" + c.get(HttpSecurityKeys.HTTP_AUTH_PASSWORD).reveal());
         Optional<SSLContext> tls = ToHttp.encryption(c).map(Certificates::forOtherNodes);
         this.scheme = tls.isPresent() ? "https://" : "http://";
         HttpClient.Builder builder = HttpClient.newBuilder().connectTimeout(Duration.ofSeconds(5));
@@ -80,7 +83,7 @@ public final class Joiner implements Runnable {
 
     /** Starts asking, if there is anybody to ask. */
     public static Optional<Joiner> start(Configuration configuration, Group group, NodeMode duties) {
-        if (configuration.texts("RaftJoin").isEmpty()) {
+        if (configuration.get(RaftKeys.RAFT_JOIN).isEmpty()) {
             return Optional.empty();
         }
         Joiner joiner = new Joiner(configuration, group, duties);

@@ -18,6 +18,7 @@ import io.quorate.log.StoreQuota;
 import io.quorate.raft.actor.RaftNode;
 import io.quorate.raft.actor.RaftNodeSettings;
 import io.quorate.service.port.LocalMember;
+import io.quorate.settings.RaftKeys;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -40,16 +41,16 @@ public final class RaftLogProvider implements LogProvider {
 
     public RaftLogProvider(Configuration configuration) {
         settings = ToRaft.settings(configuration).withVersion(Version.text()).withHostname(NodeIdentity.hostname());
-        longestOutage = configuration.duration("RaftBackendGoneSeconds");
+        longestOutage = configuration.duration(RaftKeys.RAFT_BACKEND_GONE_SECONDS);
         log = new RaftLog(
                 settings.withRaft(settings.raft().fittedTo(Runtime.getRuntime().maxMemory())),
-                StoreQuota.configured(configuration.integer(StoreQuota.KEY)));
+                StoreQuota.configured(configuration.get(RaftKeys.STORE_QUOTA_MEGABYTES)));
         leased = new LeasedLog(log, log);
         seat = new LocalMember(
                 log,
-                configuration.text("RaftBind"),
+                configuration.get(RaftKeys.RAFT_BIND),
                 ToRaft.advertised(configuration).toString(),
-                configuration.integer("DefaultRaftPort"),
+                configuration.get(RaftKeys.DEFAULT_RAFT_PORT),
                 ToHttp.encryption(configuration).map(Certificates::forOtherNodes));
     }
 

@@ -7,6 +7,7 @@ import io.quorate.log.ReplicatedLog;
 import io.quorate.log.SingleNodeLog;
 import io.quorate.log.StoreQuota;
 import io.quorate.service.port.LocalMember;
+import io.quorate.settings.RaftKeys;
 import java.time.InstantSource;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -19,7 +20,9 @@ public final class SingleLogProvider implements LogProvider {
 
     public SingleLogProvider(Configuration configuration, InstantSource clock) {
         log = new SingleNodeLog(
-                NodeIdentity.hostname(), clock, StoreQuota.configured(configuration.integer(StoreQuota.KEY)));
+                NodeIdentity.hostname(),
+                clock,
+                StoreQuota.configured(configuration.get(RaftKeys.STORE_QUOTA_MEGABYTES)));
     }
 
     @Override

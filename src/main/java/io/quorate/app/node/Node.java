@@ -16,6 +16,7 @@ import io.quorate.log.Group;
 import io.quorate.raft.actor.AkkaSettings;
 import io.quorate.readmodel.ReadModel;
 import io.quorate.service.port.LocalMember;
+import io.quorate.settings.ProcessKeys;
 import java.net.InetSocketAddress;
 import java.security.Security;
 import java.util.Optional;
@@ -51,7 +52,7 @@ public final class Node implements AutoCloseable {
     public static Node start(LiveConfiguration live, NodeMode duties) {
         Configuration configuration = live.current();
         Root.Promises promises = new Root.Promises();
-        if (configuration.flag("Debug")) {
+        if (configuration.get(ProcessKeys.DEBUG)) {
             LogLevel.set(Level.DEBUG);
         }
         Config config = ToJournal.config(configuration)

@@ -7,6 +7,7 @@ import io.quorate.operations.run.MarkerInjection;
 import io.quorate.operations.run.OperationServices;
 import io.quorate.readmodel.ClusterView;
 import io.quorate.readmodel.ReadModel;
+import io.quorate.settings.PseudoGtidKeys;
 import java.security.SecureRandom;
 
 /** Has markers written every few seconds ({@code AutoPseudoGTID}). */
@@ -16,7 +17,7 @@ final class PseudoGtidSchedule {
 
     static void start(
             Configuration configuration, ActorSystem<?> system, OperationServices workshop, ReadModel readModel) {
-        if (!configuration.flag("AutoPseudoGTID")) {
+        if (!configuration.get(PseudoGtidKeys.AUTO_PSEUDO_GTID)) {
             return;
         }
         MarkerInjection injection = new MarkerInjection(

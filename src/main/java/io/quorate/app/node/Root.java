@@ -38,6 +38,10 @@ import io.quorate.service.local.NoServers;
 import io.quorate.service.port.LocalMember;
 import io.quorate.service.port.OperationCommands;
 import io.quorate.service.port.Ports;
+import io.quorate.settings.ClassificationKeys;
+import io.quorate.settings.DiscoveryKeys;
+import io.quorate.settings.RaftKeys;
+import io.quorate.settings.TopologyKeys;
 import io.quorate.supervision.Supervisors;
 import java.net.InetSocketAddress;
 import java.time.Duration;
@@ -107,7 +111,7 @@ final class Root {
                 ? new RaftLogProvider(configuration)
                 : new SingleLogProvider(configuration, clock);
         this.log = keeper.log();
-        this.samples = new ProbeSamples(configuration.duration("DiscoveryCollectionRetentionSeconds"));
+        this.samples = new ProbeSamples(configuration.duration(DiscoveryKeys.DISCOVERY_COLLECTION_RETENTION_SECONDS));
     }
 
     /**
@@ -162,7 +166,7 @@ final class Root {
         NodeIdentity identity = new NodeIdentity(configuration, clock);
         LiveReadModel readModel = new LiveReadModel(
                 log,
-                new ClusterNaming(new TreeMap<>(configuration.mapping("ClusterNameToAlias"))),
+                new ClusterNaming(new TreeMap<>(configuration.get(ClassificationKeys.CLUSTER_NAME_TO_ALIAS))),
                 () -> identity.facts(trouble()).publishingIn(stores.get()),
                 samples,
                 clock);
@@ -267,7 +271,7 @@ final class Root {
         promises.seat().complete(keeper.seat());
         keeper.seat().ifPresent(seat -> {
             joiner = Joiner.start(configuration, seat.group(), duties);
-            Duration limit = configuration.duration("RaftJoinTimeoutSeconds");
+            Duration limit = configuration.duration(RaftKeys.RAFT_JOIN_TIMEOUT_SECONDS);
             if (!limit.isZero()) {
                 context.scheduleOnce(limit, context.getSelf(), new JoinIsDue(seat.group(), limit));
             }
@@ -289,8 +293,8 @@ final class Root {
 
     private void proposeSeeds(long epoch) {
         NavigableSet<InstanceKey> seeds = new TreeSet<>();
-        for (String seed : configuration.texts("DiscoverySeeds")) {
-            InstanceKey.parse(seed, configuration.integer("DefaultInstancePort"))
+        for (String seed : configuration.get(DiscoveryKeys.DISCOVERY_SEEDS)) {
+            InstanceKey.parse(seed, configuration.get(TopologyKeys.DEFAULT_INSTANCE_PORT))
                     .ifPresent(seeds::add);
         }
         ActorSystem<?> system = context.getSystem();

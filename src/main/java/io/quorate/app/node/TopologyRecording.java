@@ -8,6 +8,7 @@ import io.quorate.log.ReplicatedLog;
 import io.quorate.model.TopologySnapshot;
 import io.quorate.readmodel.ReadModel;
 import io.quorate.readmodel.TopologyRecorder;
+import io.quorate.settings.DiscoveryKeys;
 import io.quorate.statemachine.TopologyChange.RecordTopologies;
 import io.quorate.statemachine.TopologyHistory;
 import java.time.Duration;
@@ -28,7 +29,7 @@ final class TopologyRecording {
             ReplicatedLog log,
             ReadModel readModel,
             InstantSource clock) {
-        Duration interval = configuration.duration("SnapshotTopologiesIntervalHours");
+        Duration interval = configuration.duration(DiscoveryKeys.SNAPSHOT_TOPOLOGIES_INTERVAL_HOURS);
         if (interval.isZero()) {
             return;
         }

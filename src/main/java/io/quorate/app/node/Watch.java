@@ -12,8 +12,6 @@ import io.quorate.config.CredentialSets;
 import io.quorate.config.LiveConfiguration;
 import io.quorate.config.mapping.ToHooks;
 import io.quorate.config.mapping.ToMysql;
-import io.quorate.config.mapping.ToOperations;
-import io.quorate.config.mapping.ToPolicy;
 import io.quorate.config.mapping.ToProbing;
 import io.quorate.config.mapping.ToSupervision;
 import io.quorate.discovery.ClusterRecognition;
@@ -26,6 +24,7 @@ import io.quorate.model.Observation;
 import io.quorate.model.ProbeFailure;
 import io.quorate.mysql.Accounts;
 import io.quorate.mysql.jdbc.JdbcServerGateways;
+import io.quorate.operations.plan.OperationPolicy;
 import io.quorate.operations.plan.ReplicaRanking;
 import io.quorate.operations.query.LiveServerQueries;
 import io.quorate.operations.run.OperationReport;
@@ -34,6 +33,7 @@ import io.quorate.operations.run.OperationServices;
 import io.quorate.operations.run.Operations;
 import io.quorate.operations.run.RequestBook;
 import io.quorate.policy.ClusterPolicy;
+import io.quorate.policy.ConfiguredPolicy;
 import io.quorate.policy.SetPolicies;
 import io.quorate.probing.Fleet;
 import io.quorate.publishing.HostNames;
@@ -60,6 +60,11 @@ import io.quorate.service.local.OperatorRecovery;
 import io.quorate.service.local.OperatorTakeovers;
 import io.quorate.service.port.Ports;
 import io.quorate.service.port.ReadinessQueries;
+import io.quorate.settings.ClassificationKeys;
+import io.quorate.settings.DiscoveryKeys;
+import io.quorate.settings.PublishingKeys;
+import io.quorate.settings.RecoveryKeys;
+import io.quorate.settings.TopologyKeys;
 import io.quorate.supervision.Environment;
 import io.quorate.supervision.LastKnownTopology;
 import io.quorate.supervision.RejoinWatch;
@@ -123,13 +128,13 @@ final class Watch {
         this.work = work;
         this.clock = clock;
         this.policies = new SetPolicies(
-                live.part(c -> ToPolicy.configured(c, NodeIdentity.hostname())),
+                live.part(c -> new ConfiguredPolicy(c, c.given(), NodeIdentity.hostname())),
                 () -> log.state().clusters());
         this.gateways = new JdbcServerGateways(
                 ToMysql.settings(configuration),
                 new PolicyAccounts(
-                        live.part(c ->
-                                new Accounts.Account(c.text("MySQLTopologyUser"), c.secret("MySQLTopologyPassword"))),
+                        live.part(c -> new Accounts.Account(
+                                c.get(TopologyKeys.MYSQL_TOPOLOGY_USER), c.get(TopologyKeys.MYSQL_TOPOLOGY_PASSWORD))),
                         live.part(CredentialSets::accounts),
                         policies,
                         readModel),
@@ -221,7 +226,7 @@ final class Watch {
                         gateways,
                         key -> readModel.view().clusterOf(key).map(ClusterView::topology),
                         discovery::probe,
-                        live.part(c -> ToOperations.policy(c).rankingBy(ranking).movingEvents(movesEvents)),
+                        live.part(c -> OperationPolicy.of(c).rankingBy(ranking).movingEvents(movesEvents)),
                         executor("quorate.operation-io"),
                         clock)
                 .telling(swapHooks(surroundings));
@@ -264,7 +269,7 @@ final class Watch {
                 readModel,
                 readModel,
                 surroundings,
-                live.part(c -> c.duration("UnseenInstanceForgetHours")),
+                live.part(c -> c.duration(DiscoveryKeys.UNSEEN_INSTANCE_FORGET_HOURS)),
                 clock.instant());
         ActorRef<Supervisors.Command> started = context.spawn(
                 Supervisors.create(
@@ -294,7 +299,7 @@ final class Watch {
     }
 
     private Consumer<Observation> onlooker(RecoveryServices surroundings, ActorRef<Fleet.Command> fleet) {
-        Duration awaited = configuration.duration("AwaitFailedPrimaryHours");
+        Duration awaited = configuration.duration(RecoveryKeys.AWAIT_FAILED_PRIMARY_HOURS);
         ReturnWatch returning = new ReturnWatch(surroundings, awaited, keys -> fleet.tell(new Fleet.Await(keys)));
         RejoinWatch rejoining =
                 new RejoinWatch(surroundings, key -> readModel.view().member(key), this::operate, awaited);
@@ -326,7 +331,9 @@ final class Watch {
                             policy.recovery(),
                             policy.analysis(),
                             hooks.get().vetoByMissingShell(),
-                            ToPolicy.asksForLag(configuration));
+                            !configuration
+                                    .get(ClassificationKeys.REPLICATION_LAG_QUERY)
+                                    .isEmpty());
                 },
                 filters,
                 clock);
@@ -348,7 +355,7 @@ final class Watch {
                 gateways,
                 publishing.before(hooks),
                 policies,
-                configuration.text("KVClusterMasterPrefix"),
+                configuration.get(PublishingKeys.KV_CLUSTER_MASTER_PREFIX),
                 executor("quorate.operation-io"),
                 executor("quorate.hook-io"),
                 work,

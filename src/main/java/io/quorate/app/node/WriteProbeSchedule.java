@@ -13,6 +13,7 @@ import io.quorate.mysql.jdbc.JdbcServerGateways;
 import io.quorate.probing.WriteProbing;
 import io.quorate.readmodel.ClusterView;
 import io.quorate.readmodel.ReadModel;
+import io.quorate.settings.TopologyKeys;
 import io.quorate.supervision.Supervisors;
 import java.time.Duration;
 import java.time.InstantSource;
@@ -46,7 +47,7 @@ final class WriteProbeSchedule {
             Executor blocking,
             InstantSource clock) {
         ToProbing.writes(configuration).ifPresent(table -> {
-            Duration limit = configuration.duration("WriteProbeTimeoutSeconds");
+            Duration limit = configuration.duration(TopologyKeys.WRITE_PROBE_TIMEOUT_SECONDS);
             WriteProbing probing = new WriteProbing(
                     key -> gateways.forWriting(key, table, limit),
                     trial -> supervisors.tell(new Supervisors.Written(trial)),
@@ -54,7 +55,7 @@ final class WriteProbeSchedule {
                     clock);
             WriteProbeSchedule trials = new WriteProbeSchedule(log, readModel, clock, probing);
             PeriodicTask.each(
-                    configuration.duration("WriteProbeSeconds"),
+                    configuration.duration(TopologyKeys.WRITE_PROBE_SECONDS),
                     system,
                     "It was not tried whether primaries can write",
                     trials::round);

@@ -2,6 +2,7 @@ package io.quorate.config.mapping;
 
 import io.quorate.audit.Settings;
 import io.quorate.config.Configuration;
+import io.quorate.settings.ProcessKeys;
 import java.nio.file.Path;
 import java.util.Optional;
 
@@ -12,10 +13,10 @@ public final class ToAudit {
 
     public static Settings settings(Configuration c) {
         return new Settings(
-                c.flag("AuditToBackendDB"),
-                Optional.of(c.text("AuditLogFile"))
+                c.get(ProcessKeys.AUDIT_TO_BACKEND_DB),
+                Optional.of(c.get(ProcessKeys.AUDIT_LOG_FILE))
                         .filter(file -> !file.isEmpty())
                         .map(Path::of),
-                c.flag("AuditToSyslog"));
+                c.get(ProcessKeys.AUDIT_TO_SYSLOG));
     }
 }

@@ -3,6 +3,7 @@ package io.quorate.config.mapping;
 import com.typesafe.config.Config;
 import com.typesafe.config.ConfigFactory;
 import io.quorate.config.Configuration;
+import io.quorate.settings.DiscoveryKeys;
 import java.util.Map;
 
 /** How many calls may block at once; in the form Akka reads, to be laid over {@code reference.conf}. */
@@ -12,7 +13,7 @@ public final class ToDispatchers {
 
     public static Config config(Configuration c) {
         return ConfigFactory.parseMap(
-                Map.of("quorate.probe-io.threads", Math.max(1, c.integer("DiscoveryMaxConcurrency"))),
+                Map.of("quorate.probe-io.threads", Math.max(1, c.get(DiscoveryKeys.DISCOVERY_MAX_CONCURRENCY))),
                 "configuration file");
     }
 }

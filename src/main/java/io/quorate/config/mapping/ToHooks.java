@@ -2,12 +2,12 @@ package io.quorate.config.mapping;
 
 import io.quorate.client.ClientTls;
 import io.quorate.config.Configuration;
-import io.quorate.config.catalogue.Catalogue;
-import io.quorate.config.catalogue.Key;
 import io.quorate.hooks.HookForm;
 import io.quorate.hooks.HookPoint;
 import io.quorate.hooks.HookSettings;
 import io.quorate.model.Secret;
+import io.quorate.settings.Catalogue;
+import io.quorate.settings.HookKeys;
 import java.util.EnumMap;
 import java.util.List;
 import java.util.Map;
@@ -30,19 +30,19 @@ public final class ToHooks {
      */
     public static Map<String, HookSettings> sets(Configuration c) {
         Map<String, HookSettings> sets = new TreeMap<>();
-        c.hookSets("HookSets").forEach((name, set) -> sets.put(name, settings(c, set)));
+        c.hookSets().forEach((name, set) -> sets.put(name, settings(c, set)));
         return sets;
     }
 
     private static HookSettings settings(Configuration c, Map<HookPoint, List<HookForm>> set) {
         Map<HookPoint, List<HookForm>> forms = new EnumMap<>(HookPoint.class);
         for (HookPoint point : HookPoint.values()) {
-            forms.put(point, set.getOrDefault(point, c.hooks(point.key())));
+            forms.put(point, set.getOrDefault(point, c.hooks(point)));
         }
         return HookSettings.ofForms(
                 forms,
-                c.text("ProcessesShellCommand"),
-                c.duration("HookTimeoutSeconds"),
+                c.get(HookKeys.PROCESSES_SHELL_COMMAND),
+                c.duration(HookKeys.HOOK_TIMEOUT_SECONDS),
                 new HookSettings.Confidential(c.secretVariables(), secrets(c)),
                 file -> ClientTls.trusting(file, ""));
     }
@@ -50,8 +50,7 @@ public final class ToHooks {
     private static List<String> secrets(Configuration c) {
         return Catalogue.keys().stream()
                 .filter(key -> key.isSecret() && key.target().isEmpty())
-                .map(Key::name)
-                .map(c::secret)
+                .map(key -> (Secret) c.get(key))
                 .map(Secret::reveal)
                 .toList();
     }

@@ -4,10 +4,17 @@ import io.quorate.config.Configuration;
 import io.quorate.http.Authentication;
 import io.quorate.http.Encryption;
 import io.quorate.http.Settings;
-import io.quorate.model.ClusterFilter;
 import io.quorate.model.InstanceKey;
-import io.quorate.model.Thresholds;
 import io.quorate.model.UserPattern;
+import io.quorate.operations.plan.OperationPolicy;
+import io.quorate.policy.ConfiguredPolicy;
+import io.quorate.settings.ClassificationKeys;
+import io.quorate.settings.DiscoveryKeys;
+import io.quorate.settings.HttpSecurityKeys;
+import io.quorate.settings.ProcessKeys;
+import io.quorate.settings.PublishingKeys;
+import io.quorate.settings.RecoveryKeys;
+import io.quorate.settings.TopologyKeys;
 import java.net.InetAddress;
 import java.net.UnknownHostException;
 import java.nio.file.Path;
@@ -24,31 +31,31 @@ public final class ToHttp {
     private ToHttp() {}
 
     public static Settings settings(Configuration c) {
-        String listen = c.text("ListenAddress");
+        String listen = c.get(ProcessKeys.LISTEN_ADDRESS);
         int colon = listen.lastIndexOf(':');
         return new Settings(
                 colon < 0 ? listen : listen.substring(0, colon),
                 port(listen, colon),
-                c.text("URLPrefix"),
-                c.text("StatusEndpoint"),
+                c.get(ProcessKeys.URL_PREFIX),
+                c.get(ProcessKeys.STATUS_ENDPOINT),
                 authentication(c),
-                thresholds(c),
-                c.integer("DefaultInstancePort"),
-                c.duration("InstancePollSeconds").multipliedBy(FORGOTTEN_PERIODS),
+                OperationPolicy.thresholds(c),
+                c.get(TopologyKeys.DEFAULT_INSTANCE_PORT),
+                c.duration(DiscoveryKeys.INSTANCE_POLL_SECONDS).multipliedBy(FORGOTTEN_PERIODS),
                 filters(c),
-                ToPolicy.shown(c),
+                new ConfiguredPolicy(c, c.given(), ""),
                 registering(c),
                 new Settings.Transport(
-                        c.optionalText("ListenSocket").map(Path::of),
+                        c.optionalText(ProcessKeys.LISTEN_SOCKET).map(Path::of),
                         encryption(c),
-                        c.flag("HTTPMutationsByGet"),
-                        c.texts("HTTPAllowedOrigins")),
+                        c.get(HttpSecurityKeys.HTTP_MUTATIONS_BY_GET),
+                        c.get(HttpSecurityKeys.HTTP_ALLOWED_ORIGINS)),
                 identity(c));
     }
 
     /** The host's name is the system's; one that has no domain is the same with and without it. */
     private static Optional<String> identity(Configuration c) {
-        return switch (c.text("PrependMessagesWithOrcIdentity")) {
+        return switch (c.get(ProcessKeys.PREPEND_MESSAGES_WITH_ORC_IDENTITY)) {
             case "FQDN" -> hostName(true).or(() -> custom(c));
             case "hostname" -> hostName(false).or(() -> custom(c));
             case "custom" -> custom(c);
@@ -57,7 +64,7 @@ public final class ToHttp {
     }
 
     private static Optional<String> custom(Configuration c) {
-        return c.optionalText("CustomOrcIdentity");
+        return c.optionalText(ProcessKeys.CUSTOM_ORC_IDENTITY);
     }
 
     private static Optional<String> hostName(boolean isFull) {
@@ -72,14 +79,14 @@ public final class ToHttp {
 
     /** Where HTTP listens, with the key that says so, for messages. */
     public static String listener(Configuration c) {
-        return c.optionalText("ListenSocket")
+        return c.optionalText(ProcessKeys.LISTEN_SOCKET)
                 .map(socket -> socket + " (ListenSocket)")
-                .orElseGet(() -> c.text("ListenAddress") + " (ListenAddress)");
+                .orElseGet(() -> c.get(ProcessKeys.LISTEN_ADDRESS) + " (ListenAddress)");
     }
 
     /** Where HTTP listens; 0 when the system shall choose. */
     public static int port(Configuration c) {
-        String listen = c.text("ListenAddress");
+        String listen = c.get(ProcessKeys.LISTEN_ADDRESS);
         return port(listen, listen.lastIndexOf(':'));
     }
 
@@ -89,45 +96,39 @@ public final class ToHttp {
 
     private static Authentication authentication(Configuration c) {
         return new Authentication(
-                Authentication.Method.of(c.text("AuthenticationMethod")),
-                c.flag("ReadOnly"),
-                c.text("HTTPAuthUser"),
-                c.secret("HTTPAuthPassword").reveal(),
-                c.text("AuthUserHeader"),
-                c.texts("PowerAuthUsers"),
-                c.texts("PowerAuthGroups"));
-    }
-
-    /** From when on a server's state counts as a problem. */
-    public static Thresholds thresholds(Configuration c) {
-        return new Thresholds(
-                c.duration("InstancePollSeconds"),
-                c.duration("ReasonableReplicationLagSeconds"),
-                c.duration("ReasonableMaintenanceReplicationLagSeconds"));
+                Authentication.Method.of(c.get(HttpSecurityKeys.AUTHENTICATION_METHOD)),
+                c.get(HttpSecurityKeys.READ_ONLY),
+                c.get(HttpSecurityKeys.HTTP_AUTH_USER),
+                c.get(HttpSecurityKeys.HTTP_AUTH_PASSWORD).reveal(),
+                c.get(HttpSecurityKeys.AUTH_USER_HEADER),
+                c.get(HttpSecurityKeys.POWER_AUTH_USERS),
+                c.get(HttpSecurityKeys.POWER_AUTH_GROUPS));
     }
 
     /** Empty without {@code UseSSL}. */
     public static Optional<Encryption> encryption(Configuration c) {
-        return c.flag("UseSSL")
+        return c.get(HttpSecurityKeys.USE_SSL)
                 ? Optional.of(new Encryption(
-                        Path.of(c.text("SSLCertFile")),
-                        Path.of(c.text("SSLPrivateKeyFile")),
-                        c.optionalText("SSLCAFile").map(Path::of),
-                        c.flag("SSLSkipVerify"),
-                        c.flag("UseMutualTLS")
-                                ? Optional.of(new Encryption.Units(c.texts("SSLValidOUs"), c.flag("StatusOUVerify")))
+                        Path.of(c.get(HttpSecurityKeys.SSL_CERT_FILE)),
+                        Path.of(c.get(HttpSecurityKeys.SSL_PRIVATE_KEY_FILE)),
+                        c.optionalText(HttpSecurityKeys.SSL_CA_FILE).map(Path::of),
+                        c.get(HttpSecurityKeys.SSL_SKIP_VERIFY),
+                        c.get(HttpSecurityKeys.USE_MUTUAL_TLS)
+                                ? Optional.of(new Encryption.Units(
+                                        c.get(HttpSecurityKeys.SSL_VALID_OUS),
+                                        c.get(HttpSecurityKeys.STATUS_OU_VERIFY)))
                                 : Optional.empty()))
                 : Optional.empty();
     }
 
     private static Settings.Registering registering(Configuration c) {
         return new Settings.Registering(
-                c.duration("InstancePoolExpiryMinutes"),
-                c.flag("SupportFuzzyPoolHostnames"),
-                c.duration("CandidateInstanceExpireMinutes"),
-                c.text("KVClusterMasterPrefix"),
-                c.duration("AccessTokenUseExpirySeconds"),
-                c.duration("AccessTokenExpiryMinutes"));
+                c.duration(ClassificationKeys.INSTANCE_POOL_EXPIRY_MINUTES),
+                c.get(ClassificationKeys.SUPPORT_FUZZY_POOL_HOSTNAMES),
+                c.duration(RecoveryKeys.CANDIDATE_INSTANCE_EXPIRE_MINUTES),
+                c.get(PublishingKeys.KV_CLUSTER_MASTER_PREFIX),
+                c.duration(HttpSecurityKeys.ACCESS_TOKEN_USE_EXPIRY_SECONDS),
+                c.duration(HttpSecurityKeys.ACCESS_TOKEN_EXPIRY_MINUTES));
     }
 
     private static Predicate<InstanceKey> matching(List<UserPattern> patterns) {
@@ -136,10 +137,10 @@ public final class ToHttp {
 
     private static Settings.Filters filters(Configuration c) {
         return new Settings.Filters(
-                ClusterFilter.of(c.texts("RecoverMasterClusterFilters")),
-                ClusterFilter.of(c.texts("RecoverIntermediateMasterClusterFilters")),
-                c.texts("RecoveryIgnoreHostnameFilters"),
-                matching(c.patterns("ProblemIgnoreHostnameFilters")),
-                matching(c.patterns("OSCIgnoreHostnameFilters")));
+                c.clusterFilter(RecoveryKeys.RECOVER_MASTER_CLUSTER_FILTERS),
+                c.clusterFilter(RecoveryKeys.RECOVER_INTERMEDIATE_MASTER_CLUSTER_FILTERS),
+                c.get(RecoveryKeys.RECOVERY_IGNORE_HOSTNAME_FILTERS),
+                matching(c.patterns(ProcessKeys.PROBLEM_IGNORE_HOSTNAME_FILTERS)),
+                matching(c.patterns(ClassificationKeys.OSC_IGNORE_HOSTNAME_FILTERS)));
     }
 }

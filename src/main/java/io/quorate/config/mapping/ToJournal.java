@@ -3,6 +3,7 @@ package io.quorate.config.mapping;
 import com.typesafe.config.Config;
 import com.typesafe.config.ConfigFactory;
 import io.quorate.config.Configuration;
+import io.quorate.settings.BackendKeys;
 import java.nio.file.Path;
 import java.util.HashMap;
 import java.util.List;
@@ -25,10 +26,10 @@ public final class ToJournal {
             if (isMysql(c)) {
                 values.put(store + "kind", "mysql");
                 values.put(store + "mysql.url", url(c));
-                values.put(store + "mysql.user", c.text("MySQLOrchestratorUser"));
+                values.put(store + "mysql.user", c.get(BackendKeys.MYSQL_ORCHESTRATOR_USER));
                 values.put(
                         store + "mysql.password",
-                        c.secret("MySQLOrchestratorPassword").reveal());
+                        c.get(BackendKeys.MYSQL_ORCHESTRATOR_PASSWORD).reveal());
             } else {
                 values.put(store + "kind", "sqlite");
                 values.put(store + "sqlite.file", file(c).toString());
@@ -40,13 +41,13 @@ public final class ToJournal {
     /** What people are told of the database: a file, or {@code host:port/schema}. */
     public static String description(Configuration c) {
         return isMysql(c)
-                ? c.text("MySQLOrchestratorHost") + ":" + c.integer("MySQLOrchestratorPort") + "/"
-                        + c.text("MySQLOrchestratorDatabase")
+                ? c.get(BackendKeys.MYSQL_ORCHESTRATOR_HOST) + ":" + c.get(BackendKeys.MYSQL_ORCHESTRATOR_PORT) + "/"
+                        + c.get(BackendKeys.MYSQL_ORCHESTRATOR_DATABASE)
                 : file(c).toString();
     }
 
     private static boolean isMysql(Configuration c) {
-        return c.text("BackendDB").toLowerCase(Locale.ROOT).equals("mysql");
+        return c.get(BackendKeys.BACKEND_DB).toLowerCase(Locale.ROOT).equals("mysql");
     }
 
     /**
@@ -57,7 +58,7 @@ public final class ToJournal {
         if (ToRaft.isGroup(c)) {
             return ToRaft.folder(c).resolve("quorate-log.db");
         }
-        String configured = c.text("SQLite3DataFile");
+        String configured = c.get(BackendKeys.SQLITE3_DATA_FILE);
         if (configured.isEmpty() || configured.contains(":memory:")) {
             return Path.of("quorate-log.db").toAbsolutePath();
         }
@@ -71,7 +72,7 @@ public final class ToJournal {
     }
 
     private static String url(Configuration c) {
-        return "jdbc:mysql://" + c.text("MySQLOrchestratorHost") + ":" + c.integer("MySQLOrchestratorPort") + "/"
-                + c.text("MySQLOrchestratorDatabase");
+        return "jdbc:mysql://" + c.get(BackendKeys.MYSQL_ORCHESTRATOR_HOST) + ":"
+                + c.get(BackendKeys.MYSQL_ORCHESTRATOR_PORT) + "/" + c.get(BackendKeys.MYSQL_ORCHESTRATOR_DATABASE);
     }
 }

@@ -9,6 +9,8 @@ import io.quorate.kv.consul.ConsulStore;
 import io.quorate.kv.etcd.EtcdSettings;
 import io.quorate.kv.etcd.EtcdStore;
 import io.quorate.kv.zookeeper.ZooKeeperStore;
+import io.quorate.settings.Key;
+import io.quorate.settings.PublishingKeys;
 import java.net.URI;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -31,20 +33,20 @@ public final class ToKeyValueStores {
      */
     public static List<KeyValueStore> stores(Configuration c) {
         List<KeyValueStore> stores = new ArrayList<>();
-        c.optionalText("ZkAddress").ifPresent(servers -> stores.add(new ZooKeeperStore(servers)));
-        c.optionalText("ConsulAddress").ifPresent(agent -> stores.add(new ConsulStore(consul(c, agent))));
-        c.optionalText("EtcdAddress").ifPresent(members -> stores.add(new EtcdStore(etcd(c, members))));
+        c.optionalText(PublishingKeys.ZK_ADDRESS).ifPresent(servers -> stores.add(new ZooKeeperStore(servers)));
+        c.optionalText(PublishingKeys.CONSUL_ADDRESS).ifPresent(agent -> stores.add(new ConsulStore(consul(c, agent))));
+        c.optionalText(PublishingKeys.ETCD_ADDRESS).ifPresent(members -> stores.add(new EtcdStore(etcd(c, members))));
         return List.copyOf(stores);
     }
 
     private static ConsulSettings consul(Configuration c, String agent) {
-        Optional<SSLContext> tls = c.flag("ConsulSkipVerify")
+        Optional<SSLContext> tls = c.get(PublishingKeys.CONSUL_SKIP_VERIFY)
                 ? Optional.of(TrustAnybody.context())
-                : c.optionalText("ConsulCAFile").map(file -> ClientTls.trusting(Path.of(file), ""));
+                : c.optionalText(PublishingKeys.CONSUL_CA_FILE).map(file -> ClientTls.trusting(Path.of(file), ""));
         return new ConsulSettings(
-                address("ConsulAddress", c.text("ConsulScheme") + "://" + agent, 8500),
-                c.secret("ConsulAclToken"),
-                c.flag("ConsulCrossDataCenterDistribution"),
+                address(PublishingKeys.CONSUL_ADDRESS, c.get(PublishingKeys.CONSUL_SCHEME) + "://" + agent, 8500),
+                c.get(PublishingKeys.CONSUL_ACL_TOKEN),
+                c.get(PublishingKeys.CONSUL_CROSS_DATA_CENTER_DISTRIBUTION),
                 tls);
     }
 
@@ -53,21 +55,22 @@ public final class ToKeyValueStores {
                 .map(String::strip)
                 .filter(member -> !member.isEmpty())
                 .map(member -> member.contains("://") ? member : "http://" + member)
-                .map(member -> address("EtcdAddress", member, ETCD_PORT))
+                .map(member -> address(PublishingKeys.ETCD_ADDRESS, member, ETCD_PORT))
                 .toList();
-        Optional<Path> authorities = c.optionalText("EtcdCAFile").map(Path::of);
-        Optional<Path> certificate = c.optionalText("EtcdCertFile").map(Path::of);
+        Optional<Path> authorities = c.optionalText(PublishingKeys.ETCD_CA_FILE).map(Path::of);
+        Optional<Path> certificate =
+                c.optionalText(PublishingKeys.ETCD_CERT_FILE).map(Path::of);
         Optional<SSLContext> tls = authorities.isPresent() || certificate.isPresent()
                 ? Optional.of(ClientTls.context(
                         authorities,
                         "",
                         certificate,
-                        c.optionalText("EtcdKeyFile").map(Path::of)))
+                        c.optionalText(PublishingKeys.ETCD_KEY_FILE).map(Path::of)))
                 : Optional.empty();
-        return new EtcdSettings(endpoints, c.text("EtcdUser"), c.secret("EtcdPassword"), tls);
+        return new EtcdSettings(endpoints, c.get(PublishingKeys.ETCD_USER), c.get(PublishingKeys.ETCD_PASSWORD), tls);
     }
 
-    private static URI address(String key, String text, int usualPort) {
+    private static URI address(Key<String> key, String text, int usualPort) {
         try {
             URI uri = URI.create(text);
             if (uri.getHost() != null) {

@@ -3,6 +3,12 @@ package io.quorate.config.mapping;
 import io.quorate.config.Configuration;
 import io.quorate.mysql.Question;
 import io.quorate.mysql.Settings;
+import io.quorate.settings.BackendKeys;
+import io.quorate.settings.ClassificationKeys;
+import io.quorate.settings.DiscoveryKeys;
+import io.quorate.settings.Key;
+import io.quorate.settings.PseudoGtidKeys;
+import io.quorate.settings.TopologyKeys;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.EnumMap;
@@ -19,44 +25,44 @@ public final class ToMysql {
 
     public static Settings settings(Configuration c) {
         return new Settings(
-                        c.text("MySQLTopologyUser"),
-                        c.secret("MySQLTopologyPassword"),
+                        c.get(TopologyKeys.MYSQL_TOPOLOGY_USER),
+                        c.get(TopologyKeys.MYSQL_TOPOLOGY_PASSWORD),
                         limits(c),
                         tls(c),
                         probing(c),
                         names(c))
-                .boundTo(c.text("MySQLTopologyBindAddress"));
+                .boundTo(c.get(TopologyKeys.MYSQL_TOPOLOGY_BIND_ADDRESS));
     }
 
     private static Settings.TimeLimits limits(Configuration c) {
-        Duration connect = c.duration("MySQLConnectTimeoutSeconds");
-        Duration read = c.duration("MySQLDiscoveryReadTimeoutSeconds");
-        Duration probe = c.duration("ProbeTimeoutSeconds");
+        Duration connect = c.duration(BackendKeys.MYSQL_CONNECT_TIMEOUT_SECONDS);
+        Duration read = c.duration(TopologyKeys.MYSQL_DISCOVERY_READ_TIMEOUT_SECONDS);
+        Duration probe = c.duration(TopologyKeys.PROBE_TIMEOUT_SECONDS);
         return new Settings.TimeLimits(
                 connect,
                 read,
-                c.duration("MySQLTopologyReadTimeoutSeconds"),
+                c.duration(TopologyKeys.MYSQL_TOPOLOGY_READ_TIMEOUT_SECONDS),
                 probe.isZero() ? connect.plus(read).plusSeconds(2) : probe,
-                c.duration("MySQLConnectionLifetimeSeconds"));
+                c.duration(BackendKeys.MYSQL_CONNECTION_LIFETIME_SECONDS));
     }
 
     private static Settings.Tls tls(Configuration c) {
         return new Settings.Tls(
                 use(c),
-                file(c, "MySQLTopologySSLCAFile"),
-                file(c, "MySQLTopologySSLCertFile"),
-                file(c, "MySQLTopologySSLPrivateKeyFile"),
-                c.flag("MySQLTopologySSLSkipVerify"));
+                file(c, TopologyKeys.MYSQL_TOPOLOGY_SSL_CA_FILE),
+                file(c, TopologyKeys.MYSQL_TOPOLOGY_SSL_CERT_FILE),
+                file(c, TopologyKeys.MYSQL_TOPOLOGY_SSL_PRIVATE_KEY_FILE),
+                c.get(TopologyKeys.MYSQL_TOPOLOGY_SSL_SKIP_VERIFY));
     }
 
     private static Settings.Tls.Use use(Configuration c) {
-        if (c.flag("MySQLTopologyUseMutualTLS")) {
+        if (c.get(TopologyKeys.MYSQL_TOPOLOGY_USE_MUTUAL_TLS)) {
             return Settings.Tls.Use.ALWAYS;
         }
-        return c.flag("MySQLTopologyUseMixedTLS") ? Settings.Tls.Use.IF_REQUIRED : Settings.Tls.Use.NEVER;
+        return c.get(TopologyKeys.MYSQL_TOPOLOGY_USE_MIXED_TLS) ? Settings.Tls.Use.IF_REQUIRED : Settings.Tls.Use.NEVER;
     }
 
-    private static Optional<Path> file(Configuration c, String key) {
+    private static Optional<Path> file(Configuration c, Key<String> key) {
         return c.optionalText(key).map(Path::of);
     }
 
@@ -64,28 +70,28 @@ public final class ToMysql {
         Map<Question, String> queries = new EnumMap<>(Question.class);
         for (Question question : Question.values()) {
             // Where nodes write the markers they know what was written.
-            if (question == Question.PSEUDO_GTID && c.flag("AutoPseudoGTID")) {
+            if (question == Question.PSEUDO_GTID && c.get(PseudoGtidKeys.AUTO_PSEUDO_GTID)) {
                 continue;
             }
             c.optionalText(question.key()).ifPresent(query -> queries.put(question, query));
         }
         return new Settings.Probing(
                 queries,
-                c.flag("DiscoverByShowSlaveHosts"),
-                c.flag("SkipMaxScaleCheck"),
-                c.pattern("DataCenterPattern"),
-                c.pattern("RegionPattern"),
-                c.pattern("PhysicalEnvironmentPattern"));
+                c.get(DiscoveryKeys.DISCOVER_BY_SHOW_SLAVE_HOSTS),
+                c.get(TopologyKeys.SKIP_MAXSCALE_CHECK),
+                c.pattern(ClassificationKeys.DATA_CENTER_PATTERN),
+                c.pattern(ClassificationKeys.REGION_PATTERN),
+                c.pattern(ClassificationKeys.PHYSICAL_ENVIRONMENT_PATTERN));
     }
 
     private static Settings.Names names(Configuration c) {
         return new Settings.Names(
-                resolve(c.text("HostnameResolveMethod")),
-                own(c.text("MySQLHostnameResolveMethod")),
-                c.pattern("RejectHostnameResolvePattern"),
-                c.duration("ExpiryHostnameResolvesMinutes"),
+                resolve(c.get(DiscoveryKeys.HOSTNAME_RESOLVE_METHOD)),
+                own(c.get(DiscoveryKeys.MYSQL_HOSTNAME_RESOLVE_METHOD)),
+                c.pattern(DiscoveryKeys.REJECT_HOSTNAME_RESOLVE_PATTERN),
+                c.duration(DiscoveryKeys.EXPIRY_HOSTNAME_RESOLVES_MINUTES),
                 DNS_LIMIT,
-                c.integer("DefaultInstancePort"));
+                c.get(TopologyKeys.DEFAULT_INSTANCE_PORT));
     }
 
     private static Settings.Names.ResolveMethod resolve(String word) {

@@ -3,6 +3,8 @@ package io.quorate.config.mapping;
 import io.quorate.config.Configuration;
 import io.quorate.mysql.WriteTable;
 import io.quorate.probing.Settings;
+import io.quorate.settings.DiscoveryKeys;
+import io.quorate.settings.TopologyKeys;
 import java.util.Optional;
 
 /** The rhythms of probing. */
@@ -12,16 +14,16 @@ public final class ToProbing {
 
     /** Where it is written to find out whether primaries can write; empty when they are not asked to. */
     public static Optional<WriteTable> writes(Configuration c) {
-        return c.duration("WriteProbeSeconds").isZero()
+        return c.duration(TopologyKeys.WRITE_PROBE_SECONDS).isZero()
                 ? Optional.empty()
-                : WriteTable.parse(c.text("WriteProbeTable"));
+                : WriteTable.parse(c.get(TopologyKeys.WRITE_PROBE_TABLE));
     }
 
     public static Settings settings(Configuration c) {
         return new Settings(
-                c.duration("InstancePollSeconds"),
-                c.duration("PulseMilliseconds"),
-                c.duration("PulseTimeoutMilliseconds"),
+                c.duration(DiscoveryKeys.INSTANCE_POLL_SECONDS),
+                c.duration(TopologyKeys.PULSE_MILLISECONDS),
+                c.duration(TopologyKeys.PULSE_TIMEOUT_MILLISECONDS),
                 Settings.DEFAULT.probeTimeout(),
                 Settings.DEFAULT.eagerRetries());
     }

@@ -6,6 +6,9 @@ import io.quorate.raft.actor.Peer;
 import io.quorate.raft.actor.RaftNodeSettings;
 import io.quorate.raft.core.RaftSettings;
 import io.quorate.raft.core.membership.NodeId;
+import io.quorate.settings.HttpSecurityKeys;
+import io.quorate.settings.Key;
+import io.quorate.settings.RaftKeys;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -22,13 +25,13 @@ public final class ToRaft {
 
     /** Whether the log is kept by several nodes. */
     public static boolean isGroup(Configuration c) {
-        return c.text("LogMode").equals("raft");
+        return c.get(RaftKeys.LOG_MODE).equals("raft");
     }
 
     public static RaftNodeSettings settings(Configuration c) {
-        NodeAddress bind = address(c.text("RaftBind"), c);
+        NodeAddress bind = address(c.get(RaftKeys.RAFT_BIND), c);
         NodeAddress advertised = advertised(c);
-        NodeId id = new NodeId(c.text("NodeId"));
+        NodeId id = new NodeId(c.get(RaftKeys.NODE_ID));
         List<Peer> peers = peers(c);
         return new RaftNodeSettings(
                 id,
@@ -36,10 +39,10 @@ public final class ToRaft {
                 bind.port(),
                 bracketed(advertised.host()),
                 advertised.port(),
-                c.optionalText("DataCenter"),
+                c.optionalText(RaftKeys.DATA_CENTER),
                 httpUri(c),
                 peers,
-                !c.texts("RaftJoin").isEmpty(),
+                !c.get(RaftKeys.RAFT_JOIN).isEmpty(),
                 times(c),
                 PROPOSAL_TIMEOUT,
                 GROUP,
@@ -55,19 +58,20 @@ public final class ToRaft {
 
     /** {@code RaftDataDir}. */
     public static Path folder(Configuration c) {
-        return Path.of(c.text("RaftDataDir")).toAbsolutePath();
+        return Path.of(c.get(RaftKeys.RAFT_DATA_DIR)).toAbsolutePath();
     }
 
     /** At which others reach this node. */
     public static NodeAddress advertised(Configuration c) {
-        return address(c.text("RaftAdvertise"), c);
+        return address(c.get(RaftKeys.RAFT_ADVERTISE), c);
     }
 
     private static List<Peer> peers(Configuration c) {
         List<Peer> listed =
-                c.texts("RaftNodes").stream().map(entry -> peer(entry, c)).toList();
-        return listed.isEmpty() && c.texts("RaftJoin").isEmpty()
-                ? List.of(new Peer(new NodeId(c.text("NodeId")), advertised(c).toString()))
+                c.get(RaftKeys.RAFT_NODES).stream().map(entry -> peer(entry, c)).toList();
+        return listed.isEmpty() && c.get(RaftKeys.RAFT_JOIN).isEmpty()
+                ? List.of(new Peer(
+                        new NodeId(c.get(RaftKeys.NODE_ID)), advertised(c).toString()))
                 : listed;
     }
 
@@ -79,10 +83,12 @@ public final class ToRaft {
     }
 
     private static RaftSettings times(Configuration c) {
-        RaftSettings usual = RaftSettings.of(c.duration("RaftElectionTimeoutMillis"));
+        RaftSettings usual = RaftSettings.of(c.duration(RaftKeys.RAFT_ELECTION_TIMEOUT_MILLIS));
         return new RaftSettings(
                 usual.electionTimeout(),
-                c.integer("RaftHeartbeatMillis") == 0 ? usual.heartbeat() : c.duration("RaftHeartbeatMillis"),
+                c.get(RaftKeys.RAFT_HEARTBEAT_MILLIS) == 0
+                        ? usual.heartbeat()
+                        : c.duration(RaftKeys.RAFT_HEARTBEAT_MILLIS),
                 usual.lease(),
                 usual.leaseReads(),
                 usual.maxAppendBytes(),
@@ -91,32 +97,35 @@ public final class ToRaft {
                 usual.maxInflightBytes(),
                 usual.maxPendingProposals(),
                 usual.maxPendingBytes(),
-                c.integer("RaftSnapshotEntries"),
-                c.integer("RaftSnapshotBytes"),
-                c.integer("RaftKeepEntries"));
+                c.get(RaftKeys.RAFT_SNAPSHOT_ENTRIES),
+                c.get(RaftKeys.RAFT_SNAPSHOT_BYTES),
+                c.get(RaftKeys.RAFT_KEEP_ENTRIES));
     }
 
     /** Given, or made of the host that others dial and the port that HTTP listens at; empty while that is not chosen. */
     private static Optional<String> httpUri(Configuration c) {
-        if (!c.text("HTTPAdvertise").isEmpty()) {
-            return c.optionalText("HTTPAdvertise");
+        if (!c.get(RaftKeys.HTTP_ADVERTISE).isEmpty()) {
+            return c.optionalText(RaftKeys.HTTP_ADVERTISE);
         }
         int port = ToHttp.port(c);
         return port == 0
                 ? Optional.empty()
-                : Optional.of((c.flag("UseSSL") ? "https://" : "http://")
+                : Optional.of((c.get(HttpSecurityKeys.USE_SSL) ? "https://" : "http://")
                         + bracketed(advertised(c).host()) + ":" + port);
     }
 
     private static Optional<RaftNodeSettings.Tls> tls(Configuration c) {
-        if (!c.flag("RaftTLSEnabled")) {
+        if (!c.get(RaftKeys.RAFT_TLS_ENABLED)) {
             return Optional.empty();
         }
-        return Optional.of(new RaftNodeSettings.Tls(file("CertFile", c), file("PrivateKeyFile", c), file("CAFile", c)));
+        return Optional.of(new RaftNodeSettings.Tls(
+                file(RaftKeys.RAFT_TLS_CERT_FILE, HttpSecurityKeys.SSL_CERT_FILE, c),
+                file(RaftKeys.RAFT_TLS_PRIVATE_KEY_FILE, HttpSecurityKeys.SSL_PRIVATE_KEY_FILE, c),
+                file(RaftKeys.RAFT_TLS_CA_FILE, HttpSecurityKeys.SSL_CA_FILE, c)));
     }
 
-    private static Path file(String part, Configuration c) {
-        return Path.of(c.optionalText("RaftTLS" + part).orElseGet(() -> c.text("SSL" + part)));
+    private static Path file(Key<String> key, Key<String> other, Configuration c) {
+        return Path.of(c.optionalText(key).orElseGet(() -> c.get(other)));
     }
 
     private static String bracketed(String host) {
@@ -124,7 +133,7 @@ public final class ToRaft {
     }
 
     private static NodeAddress address(String text, Configuration c) {
-        return NodeAddress.parse(text, c.integer("DefaultRaftPort"))
+        return NodeAddress.parse(text, c.get(RaftKeys.DEFAULT_RAFT_PORT))
                 .orElseThrow(() -> new IllegalArgumentException("\"" + text + "\" is no address of a node"));
     }
 }

@@ -1,6 +1,9 @@
 package io.quorate.config.mapping;
 
 import io.quorate.config.Configuration;
+import io.quorate.settings.DiscoveryKeys;
+import io.quorate.settings.ProcessKeys;
+import io.quorate.settings.RecoveryKeys;
 import io.quorate.supervision.DiscoverySettings;
 import io.quorate.supervision.Housekeeping;
 
@@ -11,16 +14,16 @@ public final class ToSupervision {
 
     public static DiscoverySettings discovery(Configuration c) {
         return new DiscoverySettings(
-                c.patterns("DiscoveryIgnoreHostnameFilters"),
-                c.patterns("DiscoveryIgnoreMasterHostnameFilters"),
-                c.patterns("DiscoveryIgnoreReplicaHostnameFilters"),
-                c.patterns("DiscoveryIgnoreReplicationUsernameFilters"));
+                c.patterns(DiscoveryKeys.DISCOVERY_IGNORE_HOSTNAME_FILTERS),
+                c.patterns(DiscoveryKeys.DISCOVERY_IGNORE_MASTER_HOSTNAME_FILTERS),
+                c.patterns(DiscoveryKeys.DISCOVERY_IGNORE_REPLICA_HOSTNAME_FILTERS),
+                c.patterns(DiscoveryKeys.DISCOVERY_IGNORE_REPLICATION_USERNAME_FILTERS));
     }
 
     public static Housekeeping housekeeping(Configuration c) {
         return new Housekeeping(
-                c.duration("UnseenInstanceForgetHours"),
-                c.duration("CandidateInstanceExpireMinutes"),
-                c.duration("AuditPurgeDays"));
+                c.duration(DiscoveryKeys.UNSEEN_INSTANCE_FORGET_HOURS),
+                c.duration(RecoveryKeys.CANDIDATE_INSTANCE_EXPIRE_MINUTES),
+                c.duration(ProcessKeys.AUDIT_PURGE_DAYS));
     }
 }

@@ -2,8 +2,17 @@ package io.quorate.operations.plan;
 
 import io.quorate.model.InstanceKey;
 import io.quorate.model.Thresholds;
+import io.quorate.model.UserPattern;
+import io.quorate.operations.plan.pseudogtid.MarkerRule;
 import io.quorate.operations.plan.pseudogtid.PseudoGtid;
+import io.quorate.settings.ClassificationKeys;
+import io.quorate.settings.DiscoveryKeys;
+import io.quorate.settings.PseudoGtidKeys;
+import io.quorate.settings.RecoveryKeys;
+import io.quorate.settings.TopologyKeys;
+import io.quorate.settings.Values;
 import java.time.Duration;
+import java.util.List;
 import java.util.function.Predicate;
 
 /**
@@ -76,6 +85,50 @@ public record OperationPolicy(
                 pseudoGtid,
                 ReplicaRanking.NONE,
                 primary -> true);
+    }
+
+    public static OperationPolicy of(Values values) {
+        List<UserPattern> banned = values.patterns(RecoveryKeys.PROMOTION_IGNORE_HOSTNAME_FILTERS);
+        return new OperationPolicy(
+                new ReplicationCompatibility(
+                        values.get(ClassificationKeys.VERIFY_REPLICATION_FILTERS),
+                        values.duration(ClassificationKeys.REASONABLE_MAINTENANCE_REPLICATION_LAG_SECONDS),
+                        values.get(ClassificationKeys.LOWER_REPLICA_VERSION_ALLOWED)),
+                thresholds(values),
+                values.get(TopologyKeys.MAX_CONCURRENT_REPLICA_OPERATIONS),
+                values.duration(TopologyKeys.INSTANCE_BULK_OPERATIONS_WAIT_TIMEOUT_SECONDS),
+                DEFAULTS.alignment(),
+                semiSync(values),
+                values.get(TopologyKeys.USE_SUPER_READ_ONLY),
+                key -> banned.stream().anyMatch(p -> p.mayBeFoundIn(key.toString())),
+                new PseudoGtid(
+                        markers(values),
+                        values.get(PseudoGtidKeys.SKIP_BINLOG_EVENTS_CONTAINING).stream()
+                                .filter(text -> !text.isEmpty())
+                                .toList(),
+                        values.get(PseudoGtidKeys.BINLOG_EVENTS_CHUNK_SIZE)));
+    }
+
+    private static MarkerRule markers(Values values) {
+        String ascending = values.get(PseudoGtidKeys.PSEUDO_GTID_MONOTONIC_HINT);
+        return values.get(PseudoGtidKeys.PSEUDO_GTID_PATTERN_IS_FIXED_SUBSTRING)
+                ? MarkerRule.holding(values.get(PseudoGtidKeys.PSEUDO_GTID_PATTERN), ascending)
+                : MarkerRule.like(UserPattern.compileGo(values.get(PseudoGtidKeys.PSEUDO_GTID_PATTERN)), ascending);
+    }
+
+    private static SemiSyncRule semiSync(Values values) {
+        if (values.get(RecoveryKeys.ENFORCE_EXACT_SEMI_SYNC_REPLICAS)) {
+            return SemiSyncRule.EXACT;
+        }
+        return values.get(RecoveryKeys.RECOVER_LOCKED_SEMI_SYNC_MASTER) ? SemiSyncRule.ENOUGH : SemiSyncRule.ALL;
+    }
+
+    /** From when on a server's state counts as a problem. */
+    public static Thresholds thresholds(Values values) {
+        return new Thresholds(
+                values.duration(DiscoveryKeys.INSTANCE_POLL_SECONDS),
+                values.duration(ClassificationKeys.REASONABLE_REPLICATION_LAG_SECONDS),
+                values.duration(ClassificationKeys.REASONABLE_MAINTENANCE_REPLICATION_LAG_SECONDS));
     }
 
     public OperationPolicy rankingBy(ReplicaRanking newRanking) {

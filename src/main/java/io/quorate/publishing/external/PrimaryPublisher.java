@@ -11,6 +11,7 @@ import io.quorate.publishing.HostNames;
 import io.quorate.readmodel.PublishingFacts;
 import io.quorate.readmodel.ReadModel;
 import io.quorate.recovery.run.RecoveryServices;
+import io.quorate.settings.PublishingKeys;
 import io.quorate.statemachine.ClusterBook;
 import io.quorate.statemachine.ClusterState;
 import io.quorate.statemachine.KeyValueChange.Condition;
@@ -79,7 +80,7 @@ public final class PrimaryPublisher implements AutoCloseable {
             ReadModel readModel,
             HostNames hostNames,
             InstantSource clock) {
-        String prefix = configuration.text("KVClusterMasterPrefix");
+        String prefix = configuration.get(PublishingKeys.KV_CLUSTER_MASTER_PREFIX);
         Publisher publisher = Publisher.start(
                 ToKeyValueStores.stores(configuration), new PublicationSteps(log, prefix, clock), clock);
         PrimaryPublisher publishing = new PrimaryPublisher(

@@ -8,6 +8,7 @@ import io.quorate.operations.plan.Stage;
 import io.quorate.operations.plan.Step;
 import io.quorate.operations.plan.Strand;
 import io.quorate.recovery.plan.RecoveryPolicy.RelayLogs;
+import io.quorate.settings.RecoveryKeys;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -98,7 +99,7 @@ public final class DeadPrimaryPlanner {
         List<String> notes = new ArrayList<>(selection.lossNotes(winner));
         loss.ifPresent(lost -> notes.add(lost.describe(failure.failed())));
         if (!notes.isEmpty() && policy.constraints().refusesKnownLoss()) {
-            String decider = policy.constraints().decider("FailMasterPromotionOnKnownLoss");
+            String decider = policy.constraints().decider(RecoveryKeys.FAIL_MASTER_PROMOTION_ON_KNOWN_LOSS);
             return new Refusal(
                     notes.stream().map(note -> note + " (" + decider + ")").toList(), selection.verdicts(winner));
         }

@@ -3,6 +3,7 @@ package io.quorate.recovery.plan;
 import io.quorate.model.ClusterFilter;
 import io.quorate.model.RecoveryKind;
 import io.quorate.operations.plan.SemiSyncRule;
+import io.quorate.settings.RecoveryKeys;
 import java.util.Optional;
 
 /**
@@ -33,22 +34,23 @@ public record KindRule(RecoveryKind kind, Optional<ClusterFilter> filter, String
             case SEMI_SYNC ->
                 everywhere(
                         kind,
-                        policy.constraints().deciding("RecoverLockedSemiSyncMaster"),
+                        policy.constraints().deciding(RecoveryKeys.RECOVER_LOCKED_SEMI_SYNC_MASTER),
                         policy.others().moves().semiSync() != SemiSyncRule.ALL,
                         "semi-sync is left as it is; " + semiSyncSwitch(policy.constraints()) + " lets it be adjusted");
             case TAKEOVER -> everywhere(kind, "", false, "a takeover is asked for, and begins by no diagnosis");
             case WRITABILITY ->
                 everywhere(
                         kind,
-                        policy.constraints().deciding("RecoverNonWriteableMaster"),
+                        policy.constraints().deciding(RecoveryKeys.RECOVER_NON_WRITEABLE_MASTER),
                         policy.others().opensPrimary(),
                         "a read-only primary is left closed; "
-                                + policy.constraints().decider("RecoverNonWriteableMaster") + " lets it be opened");
+                                + policy.constraints().decider(RecoveryKeys.RECOVER_NON_WRITEABLE_MASTER)
+                                + " lets it be opened");
         };
     }
 
     private static String semiSyncSwitch(RecoveryPolicy.Constraints constraints) {
-        String decider = constraints.decider("RecoverLockedSemiSyncMaster");
+        String decider = constraints.decider(RecoveryKeys.RECOVER_LOCKED_SEMI_SYNC_MASTER);
         return decider.equals("RecoverLockedSemiSyncMaster") ? decider + " or EnforceExactSemiSyncReplicas" : decider;
     }
 

@@ -7,6 +7,7 @@ import io.quorate.model.Privileges;
 import io.quorate.model.PromotionRule;
 import io.quorate.recovery.plan.RecoveryPolicy.Constraints;
 import io.quorate.recovery.plan.RecoveryPolicy.RelayLogs;
+import io.quorate.settings.RecoveryKeys;
 import java.util.ArrayList;
 import java.util.List;
 
@@ -62,7 +63,8 @@ final class Promotability {
 
     private Objection blemish(String reason) {
         return constraints.lastResort().isPrevented()
-                ? Objection.overridable(reason + " (" + constraints.decider("PreventLastResortPromotion") + ")")
+                ? Objection.overridable(
+                        reason + " (" + constraints.decider(RecoveryKeys.PREVENT_LAST_RESORT_PROMOTION) + ")")
                 : new Objection(reason, Drawback.BLEMISH);
     }
 
@@ -70,7 +72,8 @@ final class Promotability {
         String reason = "its data may be incomplete: " + cause;
         return constraints.lastResort().allowsFiltered()
                 ? new Objection(reason, Drawback.FILTERED)
-                : Objection.firm(reason + " (" + constraints.decider("AllowFilteredPromotion") + " is off)");
+                : Objection.firm(
+                        reason + " (" + constraints.decider(RecoveryKeys.ALLOW_FILTERED_PROMOTION) + " is off)");
     }
 
     private void addPrivilegeObjection(Instance instance, List<Objection> found) {
@@ -90,8 +93,9 @@ final class Promotability {
         constraints.ignoredHosts().stream()
                 .filter(p -> p.mayBeFoundIn(contender.key().toString()))
                 .findFirst()
-                .ifPresent(p -> found.add(Objection.firm(
-                        constraints.decider("PromotionIgnoreHostnameFilters") + " names it (" + p + ")")));
+                .ifPresent(p ->
+                        found.add(Objection.firm(constraints.decider(RecoveryKeys.PROMOTION_IGNORE_HOSTNAME_FILTERS)
+                                + " names it (" + p + ")")));
         if (contender.instance().isBinlogServer()) {
             found.add(Objection.firm("it is a binlog server"));
         }
@@ -124,11 +128,11 @@ final class Promotability {
         Place there = candidate.place();
         if (constraints.sameDataCenter() && !here.dataCenter().equals(there.dataCenter())) {
             found.add(Objection.firm("it is in data center '" + there.dataCenter() + "', not in '" + here.dataCenter()
-                    + "' (" + constraints.decider("PreventCrossDataCenterMasterFailover") + ")"));
+                    + "' (" + constraints.decider(RecoveryKeys.PREVENT_CROSS_DATA_CENTER_MASTER_FAILOVER) + ")"));
         }
         if (constraints.sameRegion() && !here.region().equals(there.region())) {
             found.add(Objection.firm("it is in region '" + there.region() + "', not in '" + here.region() + "' ("
-                    + constraints.decider("PreventCrossRegionMasterFailover") + ")"));
+                    + constraints.decider(RecoveryKeys.PREVENT_CROSS_REGION_MASTER_FAILOVER) + ")"));
         }
     }
 
@@ -151,7 +155,7 @@ final class Promotability {
                     "its SQL thread stopped with error " + contender.channel().sqlError()));
         } else if (isBehind && constraints.relayLogs() == RelayLogs.REFUSE) {
             found.add(Objection.firm("its relay logs are not applied yet ("
-                    + constraints.decider("FailMasterPromotionIfSQLThreadNotUpToDate") + ")"));
+                    + constraints.decider(RecoveryKeys.FAIL_MASTER_PROMOTION_IF_SQL_THREAD_NOT_UP_TO_DATE) + ")"));
         }
     }
 
@@ -161,7 +165,7 @@ final class Promotability {
             if (!isWithin) {
                 found.add(new Objection(
                         "its lag (" + contender.member().lag() + ") is not below " + limit.toMinutes() + " min ("
-                                + constraints.decider("FailMasterPromotionOnLagMinutes") + ")",
+                                + constraints.decider(RecoveryKeys.FAIL_MASTER_PROMOTION_ON_LAG_MINUTES) + ")",
                         mayLagBeOverridden ? Drawback.NEEDS_OPERATOR : Drawback.FORBIDDEN));
             }
         });

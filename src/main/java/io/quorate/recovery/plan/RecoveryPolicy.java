@@ -6,9 +6,11 @@ import io.quorate.model.Member;
 import io.quorate.model.UserPattern;
 import io.quorate.operations.plan.OperationPolicy;
 import io.quorate.operations.plan.ReplicationCompatibility;
-import io.quorate.operations.plan.SemiSyncRule;
+import io.quorate.settings.Key;
+import io.quorate.settings.RecoveryKeys;
+import io.quorate.settings.TopologyKeys;
+import io.quorate.settings.Values;
 import java.time.Duration;
-import java.util.HashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
@@ -43,6 +45,77 @@ public record RecoveryPolicy(
             ReplicationCompatibility.DEFAULT,
             Others.DEFAULT,
             false);
+
+    /** @param owner whom the downtime of lost servers belongs to */
+    public static RecoveryPolicy of(Values values, String owner) {
+        Others others = others(values);
+        return new RecoveryPolicy(
+                scope(values),
+                constraints(values),
+                promotion(values),
+                lost(values, owner),
+                others.moves().compatibility(),
+                others,
+                values.get(RecoveryKeys.FAIL_RECOVERY_ON_FAILED_POST_FAILOVER_PROCESSES));
+    }
+
+    private static Scope scope(Values values) {
+        return new Scope(
+                values.clusterFilter(RecoveryKeys.RECOVER_MASTER_CLUSTER_FILTERS),
+                values.clusterFilter(RecoveryKeys.RECOVER_INTERMEDIATE_MASTER_CLUSTER_FILTERS),
+                values.duration(RecoveryKeys.RECOVERY_PERIOD_BLOCK_SECONDS),
+                values.duration(RecoveryKeys.FAILURE_DETECTION_PERIOD_BLOCK_MINUTES));
+    }
+
+    private static Constraints constraints(Values values) {
+        return new Constraints(
+                values.get(RecoveryKeys.PREVENT_CROSS_DATA_CENTER_MASTER_FAILOVER),
+                values.get(RecoveryKeys.PREVENT_CROSS_REGION_MASTER_FAILOVER),
+                values.optionalDuration(RecoveryKeys.FAIL_MASTER_PROMOTION_ON_LAG_MINUTES),
+                relayLogs(values),
+                values.patterns(RecoveryKeys.PROMOTION_IGNORE_HOSTNAME_FILTERS),
+                values.get(RecoveryKeys.FAIL_MASTER_PROMOTION_ON_KNOWN_LOSS),
+                new LastResort(
+                        values.get(RecoveryKeys.PREVENT_LAST_RESORT_PROMOTION),
+                        values.get(RecoveryKeys.ALLOW_FILTERED_PROMOTION)),
+                values.overrides());
+    }
+
+    private static RelayLogs relayLogs(Values values) {
+        if (values.get(RecoveryKeys.FAIL_MASTER_PROMOTION_IF_SQL_THREAD_NOT_UP_TO_DATE)) {
+            return RelayLogs.REFUSE;
+        }
+        return values.get(RecoveryKeys.DELAY_MASTER_PROMOTION_IF_SQL_THREAD_NOT_UP_TO_DATE)
+                ? RelayLogs.WAIT_LONG
+                : RelayLogs.WAIT;
+    }
+
+    private static Promotion promotion(Values values) {
+        return new Promotion(
+                values.get(RecoveryKeys.APPLY_MYSQL_PROMOTION_AFTER_MASTER_FAILOVER),
+                values.get(RecoveryKeys.MASTER_FAILOVER_DETACH_REPLICA_MASTER_HOST),
+                values.get(RecoveryKeys.MOVE_SCHEDULED_EVENTS));
+    }
+
+    private static Lost lost(Values values, String owner) {
+        return new Lost(
+                values.get(RecoveryKeys.DETACH_LOST_REPLICAS_AFTER_MASTER_FAILOVER),
+                values.optionalDuration(RecoveryKeys.MASTER_FAILOVER_LOST_INSTANCES_DOWNTIME_MINUTES)
+                        .orElse(Lost.DEFAULT.downtime()),
+                owner,
+                values.duration(TopologyKeys.INSTANCE_BULK_OPERATIONS_WAIT_TIMEOUT_SECONDS),
+                values.optionalDuration(RecoveryKeys.POSTPONE_REPLICA_RECOVERY_ON_LAG_MINUTES),
+                OnReturn.of(values.get(RecoveryKeys.AUTOMATIC_REJOIN)));
+    }
+
+    private static Others others(Values values) {
+        return new Others(
+                values.get(RecoveryKeys.CO_MASTER_RECOVERY_MUST_PROMOTE_OTHER_CO_MASTER),
+                values.get(RecoveryKeys.RECOVER_NON_WRITEABLE_MASTER),
+                values.get(RecoveryKeys.RECONNECT_STUCK_REPLICAS),
+                values.get(RecoveryKeys.RECOVER_WRITABLE_REPLICAS),
+                OperationPolicy.of(values));
+    }
 
     public RecoveryPolicy with(Scope newScope) {
         return new RecoveryPolicy(newScope, constraints, promotion, lost, compatibility, others, failsWithHooks);
@@ -89,14 +162,6 @@ public record RecoveryPolicy(
 
         public Scope withIntermediateSources(ClusterFilter filters) {
             return new Scope(primaries, filters, recoveryBlock, detectionBlock);
-        }
-
-        public Scope withRecoveryBlock(Duration span) {
-            return new Scope(primaries, intermediateSources, span, detectionBlock);
-        }
-
-        public Scope withDetectionBlock(Duration span) {
-            return new Scope(primaries, intermediateSources, recoveryBlock, span);
         }
     }
 
@@ -186,22 +251,14 @@ public record RecoveryPolicy(
                     overruled);
         }
 
-        /** The same, where a setting of the cluster's own policy has decided in place of these keys. */
-        public Constraints overruling(List<String> keys, String setting) {
-            Map<String, String> all = new HashMap<>(overruled);
-            keys.forEach(key -> all.put(key, setting));
-            return new Constraints(
-                    sameDataCenter, sameRegion, lagLimit, relayLogs, ignoredHosts, refusesKnownLoss, lastResort, all);
-        }
-
         /** What people have to change: the key, or the setting that holds in its place. */
-        String decider(String key) {
-            return overruled.containsKey(key) ? overruled.get(key) + " of the cluster's policy" : key;
+        String decider(Key<?> key) {
+            return overruled.containsKey(key.name()) ? deciding(key) + " of the cluster's policy" : key.name();
         }
 
         /** The same by name alone. */
-        String deciding(String key) {
-            return overruled.getOrDefault(key, key);
+        String deciding(Key<?> key) {
+            return overruled.getOrDefault(key.name(), key.name());
         }
     }
 
@@ -240,10 +297,6 @@ public record RecoveryPolicy(
 
         public Promotion(boolean isApplied, boolean isDetachedOtherwise) {
             this(isApplied, isDetachedOtherwise, true);
-        }
-
-        public Promotion movingEvents(boolean isWanted) {
-            return new Promotion(isApplied, isDetachedOtherwise, isWanted);
         }
     }
 
@@ -332,19 +385,6 @@ public record RecoveryPolicy(
         }
 
         public static final Others DEFAULT = new Others(true, false, OperationPolicy.DEFAULTS);
-
-        public Others openingPrimary(boolean isWanted) {
-            return new Others(onlyOtherCoPrimary, isWanted, reconnectsStuck, repairsWritableReplicas, moves);
-        }
-
-        public Others with(SemiSyncRule rule) {
-            return new Others(
-                    onlyOtherCoPrimary, opensPrimary, reconnectsStuck, repairsWritableReplicas, moves.with(rule));
-        }
-
-        public Others reconnectingStuck(boolean isWanted) {
-            return new Others(onlyOtherCoPrimary, opensPrimary, isWanted, repairsWritableReplicas, moves);
-        }
 
         public Others repairingWritableReplicas(boolean isWanted) {
             return new Others(onlyOtherCoPrimary, opensPrimary, reconnectsStuck, isWanted, moves);

@@ -5,16 +5,18 @@ import akka.actor.typed.ActorSystem;
 import akka.actor.typed.javadsl.ActorContext;
 import akka.actor.typed.javadsl.AskPattern;
 import io.quorate.config.LiveConfiguration;
-import io.quorate.config.mapping.ToOperations;
+import io.quorate.operations.plan.OperationPolicy;
 import io.quorate.operations.run.OperationServices;
 import io.quorate.recovery.plan.RecoveryPolicy;
 import io.quorate.recovery.plan.takeover.TakeoverPolicy;
 import io.quorate.recovery.plan.takeover.TakeoverRequest;
+import io.quorate.recovery.run.Ended;
 import io.quorate.recovery.run.RecoveryServices;
 import io.quorate.recovery.run.takeover.Order;
 import io.quorate.recovery.run.takeover.TakeoverReport;
 import io.quorate.recovery.run.takeover.Takeovers;
 import io.quorate.service.port.TakeoverCommands;
+import io.quorate.settings.RecoveryKeys;
 import java.time.Duration;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
@@ -33,7 +35,9 @@ public record OperatorTakeovers(ActorSystem<?> system, ActorRef<Takeovers.Comman
             LiveConfiguration configuration,
             OperationServices.Refresher refresher) {
         Supplier<TakeoverPolicy> policy = configuration.part(c -> new TakeoverPolicy(
-                RecoveryPolicy.DEFAULT, ToOperations.policy(c), c.duration("GracefulTakeoverWindowMilliseconds")));
+                RecoveryPolicy.DEFAULT,
+                OperationPolicy.of(c),
+                c.duration(RecoveryKeys.GRACEFUL_TAKEOVER_WINDOW_MILLISECONDS)));
         return new OperatorTakeovers(
                 context.getSystem(), context.spawn(Takeovers.create(with, policy, refresher), "takeovers"));
     }

@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.model.Secret;
 import io.quorate.mysql.Accounts.Account;
-import io.quorate.policy.ClusterPolicy;
+import io.quorate.policy.ConfiguredPolicy;
 import io.quorate.policy.SetPolicies;
 import io.quorate.readmodel.FakeLog;
 import io.quorate.readmodel.LiveReadModel;
@@ -27,7 +27,7 @@ class PolicyAccountsTest {
     private final PolicyAccounts accounts = new PolicyAccounts(
             () -> COMMON,
             () -> Map.of("billing", BILLING),
-            new SetPolicies(() -> ClusterPolicy.DEFAULT, () -> log.state().clusters()),
+            new SetPolicies(() -> ConfiguredPolicy.DEFAULT, () -> log.state().clusters()),
             readModel);
 
     private void choose(String set) {

@@ -19,7 +19,7 @@ import io.quorate.model.RecoveryRecord;
 import io.quorate.model.Topologies;
 import io.quorate.model.Topology;
 import io.quorate.operations.run.FakeServers;
-import io.quorate.policy.ClusterPolicy;
+import io.quorate.policy.ConfiguredPolicy;
 import io.quorate.policy.Policies;
 import io.quorate.recovery.plan.RecoveryPolicy;
 import io.quorate.recovery.run.actor.Recovery;
@@ -143,7 +143,9 @@ public final class Incident {
                 log,
                 servers,
                 new InSets(recorded),
-                Policies.everywhere(ClusterPolicy.DEFAULT.with(policy).overriddenBy(Map.of("hookSet", HOOK_SET))),
+                Policies.everywhere(ConfiguredPolicy.DEFAULT
+                        .forCluster(Map.of("hookSet", HOOK_SET))
+                        .with(policy)),
                 "mysql/master",
                 blocking,
                 blocking,

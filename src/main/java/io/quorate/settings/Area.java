@@ -1,0 +1,95 @@
+package io.quorate.settings;
+
+import io.quorate.model.Secret;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+
+/** One section of the configuration reference. Collects the keys declared through it, in order. */
+public final class Area {
+
+    private final String title;
+    private final List<Key<?>> keys = new ArrayList<>();
+
+    Area(String title) {
+        this.title = title;
+    }
+
+    public String title() {
+        return title;
+    }
+
+    public List<Key<?>> keys() {
+        return List.copyOf(keys);
+    }
+
+    KeyBuilder<Boolean> flag(String name, boolean initial) {
+        return new KeyBuilder<>(keys::add, name, KeyType.FLAG, initial);
+    }
+
+    /** A whole number, 0 or more unless {@link KeyBuilder#between} says otherwise. */
+    KeyBuilder<Integer> count(String name, int initial) {
+        return new KeyBuilder<>(keys::add, name, KeyType.INTEGER, initial);
+    }
+
+    /** A whole number that may be negative. */
+    KeyBuilder<Integer> integer(String name, int initial) {
+        return count(name, initial).between(Integer.MIN_VALUE, Integer.MAX_VALUE);
+    }
+
+    KeyBuilder<Integer> port(String name, int initial) {
+        return count(name, initial).between(1, 65_535);
+    }
+
+    KeyBuilder<Double> number(String name, double initial) {
+        return new KeyBuilder<>(keys::add, name, KeyType.NUMBER, initial);
+    }
+
+    KeyBuilder<String> text(String name, String initial) {
+        return new KeyBuilder<>(keys::add, name, KeyType.TEXT, initial);
+    }
+
+    KeyBuilder<String> text(String name) {
+        return text(name, "");
+    }
+
+    KeyBuilder<String> word(String name, String initial, String... words) {
+        return new KeyBuilder<>(keys::add, name, KeyType.WORD, initial).oneOf(words);
+    }
+
+    KeyBuilder<Secret> secret(String name) {
+        return new KeyBuilder<>(keys::add, name, KeyType.SECRET, Secret.NONE);
+    }
+
+    KeyBuilder<String> pattern(String name) {
+        return new KeyBuilder<>(keys::add, name, KeyType.PATTERN, "");
+    }
+
+    KeyBuilder<List<String>> texts(String name, String... initial) {
+        return new KeyBuilder<>(keys::add, name, KeyType.TEXTS, List.of(initial));
+    }
+
+    KeyBuilder<List<?>> commands(String name) {
+        return new KeyBuilder<>(keys::add, name, KeyType.COMMANDS, List.of());
+    }
+
+    KeyBuilder<Map<String, ?>> hookSets(String name) {
+        return new KeyBuilder<>(keys::add, name, KeyType.HOOK_SETS, Map.of());
+    }
+
+    KeyBuilder<List<String>> patterns(String name) {
+        return new KeyBuilder<>(keys::add, name, KeyType.PATTERNS, List.of());
+    }
+
+    KeyBuilder<List<String>> hostPatterns(String name) {
+        return new KeyBuilder<>(keys::add, name, KeyType.HOST_PATTERNS, List.of());
+    }
+
+    KeyBuilder<List<String>> clusterFilters(String name) {
+        return new KeyBuilder<>(keys::add, name, KeyType.CLUSTER_FILTERS, List.of());
+    }
+
+    KeyBuilder<Map<String, String>> mapping(String name) {
+        return new KeyBuilder<>(keys::add, name, KeyType.MAPPING, Map.of());
+    }
+}

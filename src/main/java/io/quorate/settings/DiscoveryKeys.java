@@ -1,0 +1,124 @@
+package io.quorate.settings;
+
+import java.time.temporal.ChronoUnit;
+import java.util.List;
+
+/** Which servers are found and probed, how often, and by which name they are known. */
+public final class DiscoveryKeys {
+
+    static final Area AREA = new Area("Discovery and names");
+
+    public static final Key<Integer> INSTANCE_POLL_SECONDS = AREA.count("InstancePollSeconds", 5)
+            .atLeast(1)
+            .restart()
+            .says("Interval of full probes of each server. Pings (`PulseMilliseconds`) detect failed"
+                    + " sources sooner.");
+    public static final Key<Integer> REASONABLE_INSTANCE_CHECK_SECONDS = AREA.count("ReasonableInstanceCheckSeconds", 1)
+            .says("The last probe result becomes stale when a probe has run for `InstancePollSeconds`"
+                    + " plus this time.");
+    public static final Key<Integer> STUCK_REPLICA_SECONDS = AREA.count("StuckReplicaSeconds", 90)
+            .from(Origin.QUORATE)
+            .says("Report `StuckReplica` when a running replica with pending work makes no progress for"
+                    + " this long; 0 = off. The default exceeds `replica_net_timeout`, after which a replica"
+                    + " reconnects automatically.");
+    public static final Key<Integer> DISCOVERY_MAX_CONCURRENCY = AREA.count("DiscoveryMaxConcurrency", 300)
+            .atLeast(1)
+            .restart()
+            .says("How many probes may run at the same time.");
+    public static final Key<Integer> DISCOVERY_QUEUE_CAPACITY = AREA.count("DiscoveryQueueCapacity", 100_000)
+            .restart()
+            .noMeaning("Each server has its own rhythm; there is no common queue to be filled.")
+            .says("Capacity of the discovery queue.");
+    public static final Key<Integer> DISCOVERY_QUEUE_MAX_STATISTICS_SIZE = AREA.integer(
+                    "DiscoveryQueueMaxStatisticsSize", 120)
+            .noMeaning("See `DiscoveryQueueCapacity`.")
+            .says("Number of per-second samples of the discovery queue.");
+    public static final Key<Integer> DISCOVERY_COLLECTION_RETENTION_SECONDS = AREA.count(
+                    "DiscoveryCollectionRetentionSeconds", 120)
+            .restart()
+            .atLeast(1)
+            .says("Retention of per-probe discovery metrics.");
+    public static final Key<List<String>> DISCOVERY_SEEDS = AREA.texts("DiscoverySeeds")
+            .restart()
+            .says("Servers to discover at start-up, `host:port`. One per topology is enough.");
+    public static final Key<Boolean> DISCOVER_BY_SHOW_SLAVE_HOSTS = AREA.flag("DiscoverByShowSlaveHosts", false)
+            .restart()
+            .says("Find replicas with `SHOW REPLICAS`, which gives their ports but requires"
+                    + " `report_host`. The process list is used if this is off or the result is empty.");
+    public static final Key<List<String>> DISCOVERY_IGNORE_REPLICA_HOSTNAME_FILTERS =
+            AREA.hostPatterns("DiscoveryIgnoreReplicaHostnameFilters").says("Replicas that discovery skips.");
+    public static final Key<List<String>> DISCOVERY_IGNORE_MASTER_HOSTNAME_FILTERS =
+            AREA.hostPatterns("DiscoveryIgnoreMasterHostnameFilters").says("Sources that discovery skips.");
+    public static final Key<List<String>> DISCOVERY_IGNORE_HOSTNAME_FILTERS =
+            AREA.hostPatterns("DiscoveryIgnoreHostnameFilters").says("Servers that are never probed.");
+    public static final Key<List<String>> DISCOVERY_IGNORE_REPLICATION_USERNAME_FILTERS = AREA.patterns(
+                    "DiscoveryIgnoreReplicationUsernameFilters")
+            .from(Origin.PERCONA)
+            .says("Replicas whose replication user matches are not monitored.");
+    public static final Key<Boolean> ENABLE_DISCOVERY_FILTERS_LOGS = AREA.flag("EnableDiscoveryFiltersLogs", true)
+            .from(Origin.PERCONA)
+            .notYet()
+            .says("Log each server skipped for its replication account.");
+    public static final Key<Integer> UNSEEN_INSTANCE_FORGET_HOURS =
+            AREA.count("UnseenInstanceForgetHours", 240).says("A server not seen for this long is forgotten.");
+    public static final Key<Double> DEAD_INSTANCE_POLL_SECONDS_MULTIPLY_FACTOR = AREA.number(
+                    "DeadInstancePollSecondsMultiplyFactor", 1)
+            .atLeast(1)
+            .from(Origin.PERCONA)
+            .notYet()
+            .says("Backoff factor for probes of an unreachable server.");
+    public static final Key<Integer> DEAD_INSTANCE_POLL_SECONDS_MAX = AREA.count("DeadInstancePollSecondsMax", 300)
+            .in(ChronoUnit.SECONDS)
+            .from(Origin.PERCONA)
+            .notYet()
+            .says("Maximum backoff interval, at least `InstancePollSeconds`. If unset, it is raised to" + " match.");
+    public static final Key<Integer> DEAD_INSTANCE_DISCOVERY_MAX_CONCURRENCY = AREA.count(
+                    "DeadInstanceDiscoveryMaxConcurrency", 0)
+            .from(Origin.PERCONA)
+            .restart()
+            .noMeaning("Servers that do not answer never hold up the others.")
+            .notYet()
+            .says("Maximum concurrent probes of unreachable servers.");
+    public static final Key<Boolean> DEAD_INSTANCE_DISCOVERY_LOGS_ENABLED = AREA.flag(
+                    "DeadInstanceDiscoveryLogsEnabled", false)
+            .from(Origin.PERCONA)
+            .notYet()
+            .says("Log when a server becomes unreachable, is retried or returns.");
+    public static final Key<String> HOSTNAME_RESOLVE_METHOD = AREA.word(
+                    "HostnameResolveMethod", "default", "", "none", "default", "cname", "ip", "addr")
+            .restart()
+            .otherwise("default")
+            .says("How host names are normalized: `none` and `default` keep the name, `cname` follows a"
+                    + " CNAME, `ip` resolves it to an address, `addr` uses reverse DNS.");
+    public static final Key<String> MYSQL_HOSTNAME_RESOLVE_METHOD = AREA.word(
+                    "MySQLHostnameResolveMethod",
+                    "@@hostname",
+                    "",
+                    "none",
+                    "default",
+                    "hostname",
+                    "@@hostname",
+                    "report_host",
+                    "@@report_host")
+            .restart()
+            .otherwise("none")
+            .says("Variable that gives a server's name: `hostname` or `report_host`. `none` = the name"
+                    + " used to connect.");
+    public static final Key<Boolean> SKIP_BINLOG_SERVER_UNRESOLVE_CHECK = AREA.flag(
+                    "SkipBinlogServerUnresolveCheck", true)
+            .notYet()
+            .says("Do not check the stored names of binlog servers again.");
+    public static final Key<Integer> EXPIRY_HOSTNAME_RESOLVES_MINUTES = AREA.integer(
+                    "ExpiryHostnameResolvesMinutes", 60)
+            .restart()
+            .says("How long a resolved name is cached; at least 1.");
+    public static final Key<String> REJECT_HOSTNAME_RESOLVE_PATTERN = AREA.pattern("RejectHostnameResolvePattern")
+            .restart()
+            .says("Resolved names that match are discarded, and the previous name is kept.");
+    public static final Key<Integer> SNAPSHOT_TOPOLOGIES_INTERVAL_HOURS = AREA.count(
+                    "SnapshotTopologiesIntervalHours", 0)
+            .restart()
+            .says("Interval of topology snapshots, which `topology/…?at=` displays; 0 = off.");
+
+    private DiscoveryKeys() {}
+}

@@ -1,0 +1,140 @@
+package io.quorate.settings;
+
+import java.time.temporal.ChronoUnit;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.function.Consumer;
+
+/** Declares a key; {@link #says} completes it and adds it to its {@link Area}. */
+final class KeyBuilder<T> {
+
+    private static final Map<String, ChronoUnit> SUFFIXES = Map.of(
+            "Milliseconds", ChronoUnit.MILLIS,
+            "Millis", ChronoUnit.MILLIS,
+            "Seconds", ChronoUnit.SECONDS,
+            "Minutes", ChronoUnit.MINUTES,
+            "Hours", ChronoUnit.HOURS,
+            "Days", ChronoUnit.DAYS);
+
+    private final String name;
+    private final KeyType type;
+    private final T initial;
+    private final Consumer<Key<?>> area;
+    private Optional<String> policyName = Optional.empty();
+    private Origin origin = Origin.OPENARK;
+    private Status status = new Status.Implemented();
+    private Reload reload = Reload.LIVE;
+    private Optional<ChronoUnit> unit;
+    private int least;
+    private int most = Integer.MAX_VALUE;
+    private List<String> words = List.of();
+    private Optional<String> otherwise = Optional.empty();
+
+    KeyBuilder(Consumer<Key<?>> area, String name, KeyType type, T initial) {
+        this.name = name;
+        this.type = type;
+        this.initial = initial;
+        this.area = area;
+        this.unit = type == KeyType.INTEGER ? unitOf(name) : Optional.empty();
+    }
+
+    KeyBuilder<T> from(Origin program) {
+        origin = program;
+        return this;
+    }
+
+    /** A change needs a restart. */
+    KeyBuilder<T> restart() {
+        reload = Reload.RESTART;
+        return this;
+    }
+
+    KeyBuilder<T> notYet() {
+        status = new Status.NotYet(Optional.empty());
+        return this;
+    }
+
+    /** Not implemented, and a user who relies on it must be told what happens instead. */
+    KeyBuilder<T> notYet(String meanwhile) {
+        status = new Status.NotYet(Optional.of(meanwhile));
+        return this;
+    }
+
+    KeyBuilder<T> noMeaning(String why) {
+        status = new Status.NoMeaning(why);
+        return this;
+    }
+
+    KeyBuilder<T> between(int smallest, int largest) {
+        least = smallest;
+        most = largest;
+        return this;
+    }
+
+    KeyBuilder<T> atLeast(int smallest) {
+        least = smallest;
+        return this;
+    }
+
+    /** For the few lengths of time whose unit is not the end of the name. */
+    KeyBuilder<T> in(ChronoUnit unitOfValue) {
+        unit = Optional.of(unitOfValue);
+        return this;
+    }
+
+    /** Any other word counts as this one, with a warning, as it did in the old program. */
+    KeyBuilder<T> otherwise(String word) {
+        otherwise = Optional.of(word);
+        return this;
+    }
+
+    KeyBuilder<T> oneOf(String... allowed) {
+        words = List.of(allowed);
+        return this;
+    }
+
+    /** Lets a cluster's policy override a flag, integer or word. The name is stored, so it never changes. */
+    KeyBuilder<T> perCluster(String name) {
+        policyName = Optional.of(name);
+        return this;
+    }
+
+    Key<T> oldNameOf(String target) {
+        status = new Status.OldName(target);
+        return says("Alias of `" + target + "`.");
+    }
+
+    /** As {@link #oldNameOf}, with something to add. */
+    Key<T> oldNameOf(String target, String remark) {
+        status = new Status.OldName(target);
+        return says("Alias of `" + target + "`. " + remark);
+    }
+
+    Key<T> says(String description) {
+        Key<T> key = new Key<>(
+                name,
+                type,
+                initial,
+                policyName,
+                origin,
+                status,
+                reload,
+                unit,
+                least,
+                most,
+                words,
+                otherwise,
+                description);
+        area.accept(key);
+        return key;
+    }
+
+    private static Optional<ChronoUnit> unitOf(String name) {
+        return SUFFIXES.entrySet().stream()
+                .filter(suffix -> name.endsWith(suffix.getKey()))
+                // "Milliseconds" ends in neither "Seconds" nor "Millis": the letter case tells them apart.
+                .map(Map.Entry::getValue)
+                .findFirst();
+    }
+}

@@ -1,0 +1,80 @@
+package io.quorate.settings;
+
+import java.util.List;
+
+/** The process itself: where it listens, what it logs, what it audits, where its figures go. */
+public final class ProcessKeys {
+
+    static final Area AREA = new Area("Process, web, logging, audit");
+
+    public static final Key<Boolean> DEBUG = AREA.flag("Debug", false).restart().says("Log at level DEBUG.");
+    public static final Key<Boolean> ENABLE_SYSLOG = AREA.flag("EnableSyslog", false)
+            .restart()
+            .notYet()
+            .says("Also send log lines of level INFO and above to the local syslog.");
+    public static final Key<String> LISTEN_ADDRESS = AREA.text("ListenAddress", ":3000")
+            .restart()
+            .says("Listen address of the web UI and API, `[host]:port`; no host = all addresses.");
+    public static final Key<String> LISTEN_SOCKET = AREA.text("ListenSocket")
+            .restart()
+            .says("Unix socket to listen on instead of TCP, without TLS. Members of a Raft cluster need" + " TCP.");
+    public static final Key<String> URL_PREFIX = AREA.text("URLPrefix")
+            .restart()
+            .says("Path prefix of the web UI and API behind a shared proxy, such as `/orchestrator`.");
+    public static final Key<String> STATUS_ENDPOINT = AREA.text("StatusEndpoint", "/api/status")
+            .restart()
+            .says("Additional path of the status check; `URLPrefix` is not added. `/api/status` stays" + " available.");
+    public static final Key<String> WEB_MESSAGE =
+            AREA.text("WebMessage").notYet().says("Banner text for the web UI.");
+    public static final Key<String> REMOVE_TEXT_FROM_HOSTNAME_DISPLAY = AREA.text("RemoveTextFromHostnameDisplay")
+            .notYet()
+            .says("Text that the web UI omits from host names, such as a common domain.");
+    public static final Key<List<String>> PROBLEM_IGNORE_HOSTNAME_FILTERS =
+            AREA.hostPatterns("ProblemIgnoreHostnameFilters").says("Servers that are never listed as problems.");
+    public static final Key<String> AUDIT_LOG_FILE = AREA.text("AuditLogFile")
+            .restart()
+            .says("File to which each audit record is appended, fields separated by tabs.");
+    public static final Key<Boolean> AUDIT_TO_SYSLOG = AREA.flag("AuditToSyslog", false)
+            .restart()
+            .says("Send audit records to the local syslog, through the program `logger`.");
+    public static final Key<Boolean> AUDIT_TO_BACKEND_DB = AREA.flag("AuditToBackendDB", true)
+            .restart()
+            .says("Store audit records in the replicated state, for the audit API. Off by default in"
+                    + " orchestrator.");
+    public static final Key<Integer> AUDIT_PURGE_DAYS = AREA.count("AuditPurgeDays", 7)
+            .says("Age at which audit records, detections and finished recoveries are deleted.");
+    public static final Key<String> GRAPHITE_ADDR = AREA.text("GraphiteAddr")
+            .restart()
+            .notYet()
+            .says("`host:port` of a Graphite plaintext listener; empty = off.");
+    public static final Key<String> GRAPHITE_PATH = AREA.text("GraphitePath")
+            .restart()
+            .notYet()
+            .says("Prefix of Graphite metric names; `{hostname}` expands to this node's name.");
+    public static final Key<Boolean> GRAPHITE_CONVERT_HOSTNAME_DOTS_TO_UNDERSCORES = AREA.flag(
+                    "GraphiteConvertHostnameDotsToUnderscores", true)
+            .restart()
+            .notYet()
+            .says("Replace dots in `{hostname}` with `_`, so that it stays one path element.");
+    public static final Key<Integer> GRAPHITE_POLL_SECONDS = AREA.integer("GraphitePollSeconds", 60)
+            .restart()
+            .notYet()
+            .says("Interval of the Graphite export; 0 or less = off. Always 60 s in orchestrator.");
+    public static final Key<String> PREPEND_MESSAGES_WITH_ORC_IDENTITY = AREA.word(
+                    "PrependMessagesWithOrcIdentity", "", "", "none", "FQDN", "hostname", "custom")
+            .otherwise("none")
+            .from(Origin.PERCONA)
+            .restart()
+            .says("Node name to put before each API message.");
+    public static final Key<String> CUSTOM_ORC_IDENTITY = AREA.text("CustomOrcIdentity")
+            .from(Origin.PERCONA)
+            .restart()
+            .says("The name used when `PrependMessagesWithOrcIdentity` is `custom`.");
+    public static final Key<Boolean> PROMETHEUS_ENABLED = AREA.flag("PrometheusEnabled", true)
+            .from(Origin.PROXYSQL)
+            .restart()
+            .notYet()
+            .says("Serve Prometheus metrics at `/metrics`.");
+
+    private ProcessKeys() {}
+}

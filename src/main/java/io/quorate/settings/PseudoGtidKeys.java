@@ -1,0 +1,30 @@
+package io.quorate.settings;
+
+import java.util.List;
+
+/** Matching of servers without GTID, by markers in the binary log. */
+public final class PseudoGtidKeys {
+
+    static final Area AREA = new Area("Pseudo-GTID");
+
+    public static final Key<Boolean> AUTO_PSEUDO_GTID = AREA.flag("AutoPseudoGTID", false)
+            .restart()
+            .says("Inject Pseudo-GTID entries on the writable primary of each cluster that has a"
+                    + " position-based replica. Also sets the four keys below.");
+    public static final Key<String> PSEUDO_GTID_PATTERN =
+            AREA.text("PseudoGTIDPattern").says("Regular expression that matches a Pseudo-GTID entry; empty = off.");
+    public static final Key<Boolean> PSEUDO_GTID_PATTERN_IS_FIXED_SUBSTRING = AREA.flag(
+                    "PseudoGTIDPatternIsFixedSubstring", false)
+            .says("Treat `PseudoGTIDPattern` as a literal substring.");
+    public static final Key<String> PSEUDO_GTID_MONOTONIC_HINT =
+            AREA.text("PseudoGTIDMonotonicHint").says("Substring that marks Pseudo-GTID entries as ascending.");
+    public static final Key<String> DETECT_PSEUDO_GTID_QUERY = AREA.text("DetectPseudoGTIDQuery")
+            .restart()
+            .says("Query that returns 1 if Pseudo-GTID entries are being injected.");
+    public static final Key<Integer> BINLOG_EVENTS_CHUNK_SIZE =
+            AREA.count("BinlogEventsChunkSize", 10_000).atLeast(1).says("Events read from a binary log at a time.");
+    public static final Key<List<String>> SKIP_BINLOG_EVENTS_CONTAINING = AREA.texts("SkipBinlogEventsContaining")
+            .says("Events that contain any of these strings are skipped when logs are matched.");
+
+    private PseudoGtidKeys() {}
+}
