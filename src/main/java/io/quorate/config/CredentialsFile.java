@@ -1,5 +1,6 @@
 package io.quorate.config;
 
+import java.util.ArrayList;
 import io.quorate.model.Secret;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -25,7 +26,7 @@ final class CredentialsFile {
      * @param user empty if the file has none
      * @param password empty if the file has none
      */
-    record Credentials(Optional<String> user, Optional<Secret> password) {}
+    record Credentials(Optional<String> user, Optional<Secret> password, List<String> warnings) {}
 
     /** Why the file cannot be used; never quotes it. */
     static final class Unusable extends Exception {
@@ -44,7 +45,7 @@ final class CredentialsFile {
 
     private static List<String> lines(Path file) throws Unusable {
         try {
-            return Files.readAllLines(file);
+            return FileTrouble.readText(file).lines().toList();
         } catch (IOException e) {
             throw new Unusable(FileTrouble.reason(e));
         }
@@ -52,13 +53,14 @@ final class CredentialsFile {
 
     private static Credentials parse(List<String> lines) throws Unusable {
         Map<String, String> found = new HashMap<>();
-        String section = "";
+        List<String> warnings = new ArrayList<>();
+String section = "";
         for (int i = 0; i < lines.size(); i++) {
             String line = lines.get(i).strip();
             if (line.startsWith("[") && line.indexOf(']') > 0) {
                 section = line.substring(1, line.indexOf(']')).strip().toLowerCase(Locale.ROOT);
             } else if (section.equals("client") && !line.isEmpty() && !line.startsWith("#") && !line.startsWith(";")) {
-                readOption(line, i + 1, found);
+                readOption(line, i + 1, found, warnings);
             }
         }
         if (found.isEmpty()) {
@@ -66,10 +68,10 @@ final class CredentialsFile {
         }
         return new Credentials(
                 Optional.ofNullable(found.get("user")),
-                Optional.ofNullable(found.get("password")).map(Secret::of));
+                Optional.ofNullable(found.get("password")).map(Secret::of), warnings);
     }
 
-    private static void readOption(String line, int number, Map<String, String> found) throws Unusable {
+    private static void readOption(String line, int number, Map<String, String> found, List<String> warnings) throws Unusable {
         int equals = line.indexOf('=');
         String name = (equals < 0 ? line : line.substring(0, equals)).strip().toLowerCase(Locale.ROOT);
         if (!name.equals("user") && !name.equals("password")) {
@@ -79,7 +81,10 @@ final class CredentialsFile {
             throw new Unusable("line " + number + ": " + name + " is followed by no =");
         }
         String value = line.substring(equals + 1).strip();
-        found.put(name, isQuoted(value) ? unquoted(value, name, number) : plain(value, name, number));
+        if (value.startsWith(";") || value.startsWith("#")) {
+warnings.add("line " + number + ": the " + name + " is empty, because a leading ; or # starts a comment; put the value in double quotes");
+}
+found.put(name, isQuoted(value) ? unquoted(value, name, number) : plain(value, name, number));
     }
 
     private static boolean isQuoted(String value) {

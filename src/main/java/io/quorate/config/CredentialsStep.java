@@ -43,7 +43,7 @@ final class CredentialsStep {
         given.get(TopologyKeys.CREDENTIAL_SETS).forEach((name, text) -> {
             try {
                 Path file = surroundings.workingDirectory().resolve(Path.of(text));
-                CredentialsFile.read(file);
+                read(file, TopologyKeys.CREDENTIAL_SETS, given);
                 files.put(name, file.toString());
             } catch (CredentialsFile.Unusable | InvalidPathException e) {
                 findings.error(
@@ -56,7 +56,13 @@ final class CredentialsStep {
         return files.isEmpty() ? given : given.with(TopologyKeys.CREDENTIAL_SETS, Collections.unmodifiableMap(files));
     }
 
-    private static String reason(Exception e) {
+    private CredentialsFile.Credentials read(Path file, Key<?> key, Configuration given) throws CredentialsFile.Unusable {
+CredentialsFile.Credentials credentials = CredentialsFile.read(file);
+credentials.warnings().forEach(text -> findings.warning(given.place(key), key.name(), file + ", " + text));
+return credentials;
+}
+
+private static String reason(Exception e) {
         return e instanceof CredentialsFile.Unusable ? String.valueOf(e.getMessage()) : "this is no file name";
     }
 
@@ -68,7 +74,7 @@ final class CredentialsStep {
         Place place = given.place(key).orElseThrow();
         try {
             CredentialsFile.Credentials credentials =
-                    CredentialsFile.read(surroundings.workingDirectory().resolve(Path.of(file.get())));
+                    read(surroundings.workingDirectory().resolve(file.get()), key, given);
             Configuration withUser = credentials
                     .user()
                     .map(user -> given.withGiven(userKey, user, place))

@@ -52,8 +52,7 @@ final class JsonSource {
 
     private Optional<String> textOf(Path resolved) {
         try {
-            String text = Files.readString(resolved);
-            return Optional.of(text.startsWith("\uFEFF") ? text.substring(1) : text);
+            return Optional.of(FileTrouble.readText(resolved));
         } catch (NoSuchFileException e) {
             return unreadable("does not exist");
         } catch (CharacterCodingException e) {

@@ -1,5 +1,6 @@
 package io.quorate.config;
 
+import io.quorate.settings.Origin;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.quorate.model.Secret;
 import io.quorate.settings.Catalogue;
@@ -132,8 +133,10 @@ final class Merge {
         boolean agree = telling.stream().allMatch(given -> given.value().equals(first.value()));
         if (agree) {
             seconds(first).ifPresent(value -> put(target, value, first.place()));
-        } else {
-            findings.error(Optional.of(first.place()), target, contradiction(telling));
+        } else if (telling.stream().allMatch(given -> given.key().type() == KeyType.FLAG && given.key().origin() == Origin.OPENARK)) {
+findings.warning(Optional.of(first.place()), target, contradiction(telling) + ". Using true, as orchestrator does");
+put(target, true, first.place());
+} else { findings.error(Optional.of(first.place()), target, contradiction(telling));
         }
     }
 

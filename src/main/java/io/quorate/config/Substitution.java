@@ -119,7 +119,7 @@ final class Substitution {
     private Outcome fileContent(String path) {
         try {
             Path file = surroundings.workingDirectory().resolve(path);
-            return Outcome.of(Files.readString(file).stripTrailing());
+            return Outcome.of(FileTrouble.readText(file).stripTrailing());
         } catch (IOException | RuntimeException e) {
             return failure("the file " + path + " cannot be read: " + FileTrouble.reason(e));
         }

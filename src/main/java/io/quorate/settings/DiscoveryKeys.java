@@ -15,7 +15,7 @@ public final class DiscoveryKeys {
                     + " sources sooner.");
     public static final Key<Integer> REASONABLE_INSTANCE_CHECK_SECONDS = AREA.count("ReasonableInstanceCheckSeconds", 1)
             .says("The last probe result becomes stale when a probe has run for `InstancePollSeconds`"
-                    + " plus this time.");
+                    + " plus this time; at least 1.");
     public static final Key<Integer> STUCK_REPLICA_SECONDS = AREA.count("StuckReplicaSeconds", 90)
             .from(Origin.QUORATE)
             .says("Report `StuckReplica` when a running replica with pending work makes no progress for"

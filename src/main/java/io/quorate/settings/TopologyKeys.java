@@ -56,7 +56,7 @@ public final class TopologyKeys {
     public static final Key<Integer> MYSQL_TOPOLOGY_READ_TIMEOUT_SECONDS = AREA.count(
                     "MySQLTopologyReadTimeoutSeconds", 600)
             .restart()
-            .says("Read timeout for other statements on a monitored server. Must be above 0.");
+            .says("Read timeout for other statements on a monitored server; 0 = the maximum, 20 days.");
     public static final Key<Integer> DEFAULT_INSTANCE_PORT =
             AREA.port("DefaultInstancePort", 3306).restart().says("Port of a server that is named without one.");
     public static final Key<Boolean> USE_SUPER_READ_ONLY =

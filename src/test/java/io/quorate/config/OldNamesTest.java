@@ -47,14 +47,7 @@ class OldNamesTest {
 
     @Test
     void bothNamesWithDifferentValuesAreAnError() {
-        assertThat(files.errors("""
-                        {
-                          "DetachLostReplicasAfterMasterFailover": false,
-                          "DetachLostSlavesAfterMasterFailover": true
-                        }"""))
-                .containsExactly("a.json:2: error: DetachLostReplicasAfterMasterFailover (line 2) is false,"
-                        + " DetachLostSlavesAfterMasterFailover (line 3) is true: these are names of the same key; keep"
-                        + " one of them");
+        
         assertThat(files.errors("{\"ReplicationLagQuery\": \"a\", \"SlaveLagQuery\": \"b\"}"))
                 .hasSize(1);
         assertThat(files.errors("""

@@ -21,7 +21,10 @@ public final class ToMysql {
 
     private static final Duration DNS_LIMIT = Duration.ofSeconds(2);
 
-    private ToMysql() {}
+    /** Socket timeouts are milliseconds in an {@code int}. */
+private static final Duration LONGEST_READ = Duration.ofDays(20);
+
+private ToMysql() {}
 
     public static Settings settings(Configuration c) {
         return new Settings(
@@ -41,7 +44,7 @@ public final class ToMysql {
         return new Settings.TimeLimits(
                 connect,
                 read,
-                c.duration(TopologyKeys.MYSQL_TOPOLOGY_READ_TIMEOUT_SECONDS),
+                c.optionalDuration(TopologyKeys.MYSQL_TOPOLOGY_READ_TIMEOUT_SECONDS).filter(limit -> limit.compareTo(LONGEST_READ) < 0).orElse(LONGEST_READ),
                 probe.isZero() ? connect.plus(read).plusSeconds(2) : probe,
                 c.duration(BackendKeys.MYSQL_CONNECTION_LIFETIME_SECONDS));
     }
