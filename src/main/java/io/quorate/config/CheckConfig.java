@@ -3,6 +3,7 @@ package io.quorate.config;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.stream.Collectors;
 
 /** Checks configuration files and tells what was found, without starting anything: {@code quorate check-config}. */
@@ -24,7 +25,13 @@ public final class CheckConfig {
         LoadResult loaded = files.isEmpty() ? loader.loadUsualFiles() : loader.load(files);
         List<Finding> findings = new ArrayList<>(loaded.findings());
         loaded.configuration().map(SecurityChecks::of).ifPresent(findings::addAll);
-        LoadResult result = new LoadResult(loaded.configuration(), findings, loaded.files());
+        loaded.configuration()
+                .map(c -> TlsFileChecks.of(c, surroundings.workingDirectory(), file -> Optional.empty()))
+                .ifPresent(findings::addAll);
+        LoadResult result = new LoadResult(
+                loaded.configuration().filter(c -> findings.stream().noneMatch(Finding::isError)),
+                findings,
+                loaded.files());
         String lines = result.findings().stream()
                 .map(finding -> finding + System.lineSeparator())
                 .collect(Collectors.joining());

@@ -1,10 +1,9 @@
 package io.quorate.config;
 
-import java.util.ArrayList;
 import io.quorate.model.Secret;
 import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Locale;
@@ -54,7 +53,7 @@ final class CredentialsFile {
     private static Credentials parse(List<String> lines) throws Unusable {
         Map<String, String> found = new HashMap<>();
         List<String> warnings = new ArrayList<>();
-String section = "";
+        String section = "";
         for (int i = 0; i < lines.size(); i++) {
             String line = lines.get(i).strip();
             if (line.startsWith("[") && line.indexOf(']') > 0) {
@@ -68,10 +67,12 @@ String section = "";
         }
         return new Credentials(
                 Optional.ofNullable(found.get("user")),
-                Optional.ofNullable(found.get("password")).map(Secret::of), warnings);
+                Optional.ofNullable(found.get("password")).map(Secret::of),
+                warnings);
     }
 
-    private static void readOption(String line, int number, Map<String, String> found, List<String> warnings) throws Unusable {
+    private static void readOption(String line, int number, Map<String, String> found, List<String> warnings)
+            throws Unusable {
         int equals = line.indexOf('=');
         String name = (equals < 0 ? line : line.substring(0, equals)).strip().toLowerCase(Locale.ROOT);
         if (!name.equals("user") && !name.equals("password")) {
@@ -82,9 +83,10 @@ String section = "";
         }
         String value = line.substring(equals + 1).strip();
         if (value.startsWith(";") || value.startsWith("#")) {
-warnings.add("line " + number + ": the " + name + " is empty, because a leading ; or # starts a comment; put the value in double quotes");
-}
-found.put(name, isQuoted(value) ? unquoted(value, name, number) : plain(value, name, number));
+            warnings.add("line " + number + ": the " + name
+                    + " is empty, because a leading ; or # starts a comment; put the value in double quotes");
+        }
+        found.put(name, isQuoted(value) ? unquoted(value, name, number) : plain(value, name, number));
     }
 
     private static boolean isQuoted(String value) {

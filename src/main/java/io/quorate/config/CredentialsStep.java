@@ -56,13 +56,14 @@ final class CredentialsStep {
         return files.isEmpty() ? given : given.with(TopologyKeys.CREDENTIAL_SETS, Collections.unmodifiableMap(files));
     }
 
-    private CredentialsFile.Credentials read(Path file, Key<?> key, Configuration given) throws CredentialsFile.Unusable {
-CredentialsFile.Credentials credentials = CredentialsFile.read(file);
-credentials.warnings().forEach(text -> findings.warning(given.place(key), key.name(), file + ", " + text));
-return credentials;
-}
+    private CredentialsFile.Credentials read(Path file, Key<?> key, Configuration given)
+            throws CredentialsFile.Unusable {
+        CredentialsFile.Credentials credentials = CredentialsFile.read(file);
+        credentials.warnings().forEach(text -> findings.warning(given.place(key), key.name(), file + ", " + text));
+        return credentials;
+    }
 
-private static String reason(Exception e) {
+    private static String reason(Exception e) {
         return e instanceof CredentialsFile.Unusable ? String.valueOf(e.getMessage()) : "this is no file name";
     }
 

@@ -1,13 +1,13 @@
 package io.quorate.config;
 
 import java.io.IOException;
-import java.nio.file.Files;
-import java.nio.file.Path;
 import java.nio.charset.CharacterCodingException;
 import java.nio.file.AccessDeniedException;
 import java.nio.file.FileSystemException;
+import java.nio.file.Files;
 import java.nio.file.InvalidPathException;
 import java.nio.file.NoSuchFileException;
+import java.nio.file.Path;
 
 /** Reads text files, and explains why one could not be read. */
 public final class FileTrouble {
@@ -20,12 +20,12 @@ public final class FileTrouble {
     }
 
     /** UTF-8, without the byte order mark that Windows editors add. */
-static String readText(Path file) throws IOException {
-String text = Files.readString(file);
-return text.startsWith("\uFEFF") ? text.substring(1) : text;
-}
+    static String readText(Path file) throws IOException {
+        String text = Files.readString(file);
+        return text.startsWith("\uFEFF") ? text.substring(1) : text;
+    }
 
-static String reason(Exception e) {
+    static String reason(Exception e) {
         if (e instanceof NoSuchFileException) {
             return "it does not exist";
         }

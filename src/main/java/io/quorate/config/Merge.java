@@ -1,11 +1,11 @@
 package io.quorate.config;
 
-import io.quorate.settings.Origin;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.quorate.model.Secret;
 import io.quorate.settings.Catalogue;
 import io.quorate.settings.Key;
 import io.quorate.settings.KeyType;
+import io.quorate.settings.Origin;
 import io.quorate.settings.Status;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -133,10 +133,14 @@ final class Merge {
         boolean agree = telling.stream().allMatch(given -> given.value().equals(first.value()));
         if (agree) {
             seconds(first).ifPresent(value -> put(target, value, first.place()));
-        } else if (telling.stream().allMatch(given -> given.key().type() == KeyType.FLAG && given.key().origin() == Origin.OPENARK)) {
-findings.warning(Optional.of(first.place()), target, contradiction(telling) + ". Using true, as orchestrator does");
-put(target, true, first.place());
-} else { findings.error(Optional.of(first.place()), target, contradiction(telling));
+        } else if (telling.stream()
+                .allMatch(given ->
+                        given.key().type() == KeyType.FLAG && given.key().origin() == Origin.OPENARK)) {
+            findings.warning(
+                    Optional.of(first.place()), target, contradiction(telling) + ". Using true, as orchestrator does");
+            put(target, true, first.place());
+        } else {
+            findings.error(Optional.of(first.place()), target, contradiction(telling));
         }
     }
 

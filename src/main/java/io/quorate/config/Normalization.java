@@ -126,7 +126,10 @@ final class Normalization {
 
     private static Configuration times(Configuration c) {
         Configuration result = c;
-for (Key<Integer> key : List.of(DiscoveryKeys.EXPIRY_HOSTNAME_RESOLVES_MINUTES, DiscoveryKeys.REASONABLE_INSTANCE_CHECK_SECONDS)) { result = result.with(key, Math.max(1, c.get(key))); }
+        for (Key<Integer> key : List.of(
+                DiscoveryKeys.EXPIRY_HOSTNAME_RESOLVES_MINUTES, DiscoveryKeys.REASONABLE_INSTANCE_CHECK_SECONDS)) {
+            result = result.with(key, Math.max(1, c.get(key)));
+        }
         if (c.get(RecoveryKeys.REASONABLE_LOCKED_SEMI_SYNC_MASTER_SECONDS) == 0) {
             // A negative lag limit means that any lag is a problem; a length of time cannot be negative.
             result = result.with(

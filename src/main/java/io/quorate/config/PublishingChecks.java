@@ -2,13 +2,8 @@ package io.quorate.config;
 
 import io.quorate.kv.etcd.EtcdSettings;
 import io.quorate.settings.PublishingKeys;
-import java.io.IOException;
-import java.io.InputStream;
-import java.nio.file.Files;
-import java.nio.file.InvalidPathException;
+import io.quorate.tls.Pem;
 import java.nio.file.Path;
-import java.security.cert.CertificateException;
-import java.security.cert.CertificateFactory;
 import java.security.cert.X509Certificate;
 import javax.naming.InvalidNameException;
 import javax.naming.ldap.LdapName;
@@ -28,12 +23,11 @@ final class PublishingChecks {
     }
 
     private static boolean hasCommonName(String file) {
-        try (InputStream in = Files.newInputStream(Path.of(file))) {
-            X509Certificate certificate =
-                    (X509Certificate) CertificateFactory.getInstance("X.509").generateCertificate(in);
+        try {
+            X509Certificate certificate = Pem.certificates(Path.of(file)).get(0);
             return new LdapName(certificate.getSubjectX500Principal().getName())
                     .getRdns().stream().anyMatch(part -> part.getType().equalsIgnoreCase("CN"));
-        } catch (IOException | CertificateException | InvalidNameException | InvalidPathException unreadable) {
+        } catch (InvalidNameException | IllegalArgumentException unreadable) {
             // Opening the store reports an unreadable file.
             return false;
         }

@@ -46,7 +46,7 @@ public final class HttpSecurityKeys {
             .says("Require client certificates and check their organizational unit.");
     public static final Key<String> SSL_PRIVATE_KEY_FILE = AREA.text("SSLPrivateKeyFile")
             .restart()
-            .says("HTTPS private key (PEM, PKCS #8). If it is encrypted, the node prompts for the" + " passphrase.");
+            .says("HTTPS private key (PEM). If it is encrypted, the node prompts for the" + " passphrase.");
     public static final Key<String> SSL_CERT_FILE =
             AREA.text("SSLCertFile").restart().says("HTTPS certificate (PEM).");
     public static final Key<String> SSL_CA_FILE =

@@ -60,7 +60,7 @@ public final class PublishingKeys {
             .restart()
             .says("Optional client certificate for etcd (PEM).");
     public static final Key<String> ETCD_KEY_FILE =
-            AREA.text("EtcdKeyFile").from(Origin.QUORATE).restart().says("Client private key for etcd (PEM, PKCS #8).");
+            AREA.text("EtcdKeyFile").from(Origin.QUORATE).restart().says("Client private key for etcd (PEM).");
     public static final Key<String> PROXYSQL_ADMIN_ADDRESS = AREA.text("ProxySQLAdminAddress")
             .from(Origin.PROXYSQL)
             .notYet("ProxySQL is not told of a new primary")

@@ -18,8 +18,11 @@ final class RetiredKeys {
         AREA.flag("ReadLongRunningQueries", false).noMeaning(DROPPED).says("List long-running queries.");
         AREA.count("DiscoveryPollSeconds", 1).noMeaning(DROPPED).says("Interval of the discovery scheduler.");
         AREA.count("RecoveryPollSeconds", 10).noMeaning(DROPPED).says("Interval of the recovery scheduler.");
-AREA.flag("RaftEnabledSingleNode", false).from(Origin.PERCONA).noMeaning("A Raft cluster with one member always elects that member.").says("Allow a Raft cluster of one node.");
-AREA.count("ActiveNodeExpireSeconds", 5).noMeaning(DROPPED).says("Lease time of the active node.");
+        AREA.flag("RaftEnabledSingleNode", false)
+                .from(Origin.PERCONA)
+                .noMeaning("A Raft cluster with one member always elects that member.")
+                .says("Allow a Raft cluster of one node.");
+        AREA.count("ActiveNodeExpireSeconds", 5).noMeaning(DROPPED).says("Lease time of the active node.");
         AREA.count("AuditPageSize", 20).noMeaning(DROPPED).says("Audit records on a page.");
         AREA.count("SlaveStartPostWaitMilliseconds", 0).noMeaning(DROPPED).says("Pause after starting a replica.");
         AREA.count("MySQLTopologyMaxPoolConnections", 3).noMeaning(DROPPED).says("Connections to each server.");

@@ -64,7 +64,7 @@ public record Certificates(Path folder) {
                 folder.resolve(name + ".crt"), folder.resolve(name + ".key"), folder.resolve(authority + ".crt"));
     }
 
-    private void openssl(List<String> arguments) throws IOException, InterruptedException {
+    public void openssl(List<String> arguments) throws IOException, InterruptedException {
         List<String> command = new ArrayList<>(List.of("openssl"));
         command.addAll(arguments);
         Path log = folder.resolve("openssl.log");

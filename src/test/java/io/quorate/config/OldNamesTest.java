@@ -47,7 +47,7 @@ class OldNamesTest {
 
     @Test
     void bothNamesWithDifferentValuesAreAnError() {
-        
+
         assertThat(files.errors("{\"ReplicationLagQuery\": \"a\", \"SlaveLagQuery\": \"b\"}"))
                 .hasSize(1);
         assertThat(files.errors("""

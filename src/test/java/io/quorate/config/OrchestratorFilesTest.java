@@ -1,18 +1,18 @@
 package io.quorate.config;
 
-import io.quorate.config.mapping.ToMysql;
-import io.quorate.config.mapping.ToRaft;
-import io.quorate.settings.Catalogue;
-import io.quorate.config.mapping.ToHooks;
-import io.quorate.config.mapping.ToProbing;
-import io.quorate.config.mapping.ToHttp;
-import io.quorate.config.mapping.ToSupervision;
-import io.quorate.settings.TopologyKeys;
-import io.quorate.settings.KeyType;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.SoftAssertions.assertSoftly;
 
+import io.quorate.config.mapping.ToHooks;
+import io.quorate.config.mapping.ToHttp;
+import io.quorate.config.mapping.ToMysql;
+import io.quorate.config.mapping.ToProbing;
+import io.quorate.config.mapping.ToRaft;
+import io.quorate.config.mapping.ToSupervision;
+import io.quorate.settings.Catalogue;
 import io.quorate.settings.Key;
+import io.quorate.settings.KeyType;
+import io.quorate.settings.TopologyKeys;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Optional;
@@ -26,72 +26,98 @@ import org.junit.jupiter.params.provider.ValueSource;
 /** Files that orchestrator accepts. */
 class OrchestratorFilesTest {
 
-private static final String CREDENTIALS = "{\"MySQLTopologyCredentialsConfigFile\": \"my.cnf\"}";
+    private static final String CREDENTIALS = "{\"MySQLTopologyCredentialsConfigFile\": \"my.cnf\"}";
 
-private final ConfigFiles files;
+    private final ConfigFiles files;
 
-OrchestratorFilesTest(@TempDir Path directory) { files = new ConfigFiles(directory); }
+    OrchestratorFilesTest(@TempDir Path directory) {
+        files = new ConfigFiles(directory);
+    }
 
-@ParameterizedTest
-@CsvSource({"MasterFailoverDetachSlaveMasterHost, true", "MasterFailoverDetachSlaveMasterHost, false", "DetachLostSlavesAfterMasterFailover, true", "DetachLostSlavesAfterMasterFailover, false"})
-void trueWinsBetweenTheOldAndTheNewNameOfAFlag(String oldName, boolean oldValue) {
-String newName = oldName.replace("Slave", "Replica");
-String text = "{\"%s\": %s, \"%s\": %s}".formatted(oldName, oldValue, newName, !oldValue);
-assertThat(files.good(text).get(Catalogue.get(newName))).isEqualTo(true);
-assertThat(files.loadText(text).warnings()).extracting(Finding::key).containsExactly(Optional.of(newName));
-}
+    @ParameterizedTest
+    @CsvSource({
+        "MasterFailoverDetachSlaveMasterHost, true",
+        "MasterFailoverDetachSlaveMasterHost, false",
+        "DetachLostSlavesAfterMasterFailover, true",
+        "DetachLostSlavesAfterMasterFailover, false"
+    })
+    void trueWinsBetweenTheOldAndTheNewNameOfAFlag(String oldName, boolean oldValue) {
+        String newName = oldName.replace("Slave", "Replica");
+        String text = "{\"%s\": %s, \"%s\": %s}".formatted(oldName, oldValue, newName, !oldValue);
+        assertThat(files.good(text).get(Catalogue.get(newName))).isEqualTo(true);
+        assertThat(files.loadText(text).warnings()).extracting(Finding::key).containsExactly(Optional.of(newName));
+    }
 
-@Test
-void conflictingNamesNeverTurnCertificateChecksOff() {
-assertThat(files.errors("{\"MySQLSSLSkipVerify\": true, \"MySQLOrchestratorSSLSkipVerify\": false}")).hasSize(1);
-}
+    @Test
+    void conflictingNamesNeverTurnCertificateChecksOff() {
+        assertThat(files.errors("{\"MySQLSSLSkipVerify\": true, \"MySQLOrchestratorSSLSkipVerify\": false}"))
+                .hasSize(1);
+    }
 
-@Test
-void keysOfOldSamplesAndForksAreKnown() {
-assertThat(files.warnings("{\"RecoveryPollSeconds\": 10, \"RaftEnabledSingleNode\": false}")).isEmpty();
-}
+    @Test
+    void keysOfOldSamplesAndForksAreKnown() {
+        assertThat(files.warnings("{\"RecoveryPollSeconds\": 10, \"RaftEnabledSingleNode\": false}"))
+                .isEmpty();
+    }
 
-@Test
-void aByteOrderMarkIsNotPartOfAnyFile() {
-files.write("my.cnf", "\uFEFF[client]\r\nuser=u\r\npassword=pw\r\n").write("secret", "\uFEFFpw\r\n");
-assertThat(files.good(CREDENTIALS).get(TopologyKeys.MYSQL_TOPOLOGY_USER)).isEqualTo("u");
-for (String text : new String[] {CREDENTIALS, "{\"MySQLTopologyPassword\": \"${file:secret}\"}"}) {
-assertThat(files.good(text).get(TopologyKeys.MYSQL_TOPOLOGY_PASSWORD).reveal()).isEqualTo("pw");
-}
-}
+    @Test
+    void aByteOrderMarkIsNotPartOfAnyFile() {
+        files.write("my.cnf", "\uFEFF[client]\r\nuser=u\r\npassword=pw\r\n").write("secret", "\uFEFFpw\r\n");
+        assertThat(files.good(CREDENTIALS).get(TopologyKeys.MYSQL_TOPOLOGY_USER))
+                .isEqualTo("u");
+        for (String text : new String[] {CREDENTIALS, "{\"MySQLTopologyPassword\": \"${file:secret}\"}"}) {
+            assertThat(files.good(text)
+                            .get(TopologyKeys.MYSQL_TOPOLOGY_PASSWORD)
+                            .reveal())
+                    .isEqualTo("pw");
+        }
+    }
 
-@ParameterizedTest
-@ValueSource(strings = {";hunter2", "#hunter2", " ;hunter2"})
-void aPasswordThatReadsAsACommentIsReported(String password) {
-files.write("my.cnf", "[client]\nuser=u\npassword=" + password);
-for (String text : new String[] {CREDENTIALS, "{\"CredentialSets\": {\"a\": \"my.cnf\"}}"}) {
-assertThat(files.warnings(text)).singleElement().asString().contains("line 3", "quotes").doesNotContain("hunter2");
-}
-}
+    @ParameterizedTest
+    @ValueSource(strings = {";hunter2", "#hunter2", " ;hunter2"})
+    void aPasswordThatReadsAsACommentIsReported(String password) {
+        files.write("my.cnf", "[client]\nuser=u\npassword=" + password);
+        for (String text : new String[] {CREDENTIALS, "{\"CredentialSets\": {\"a\": \"my.cnf\"}}"}) {
+            assertThat(files.warnings(text))
+                    .singleElement()
+                    .asString()
+                    .contains("line 3", "quotes")
+                    .doesNotContain("hunter2");
+        }
+    }
 
-@Test
-void aReadTimeoutOfZeroIsNoLimit() {
-assertThat(ToMysql.settings(files.good("{\"MySQLTopologyReadTimeoutSeconds\": 0}")).limits().operationRead()).isGreaterThan(Duration.ofDays(7));
-}
+    @Test
+    void aReadTimeoutOfZeroIsNoLimit() {
+        assertThat(ToMysql.settings(files.good("{\"MySQLTopologyReadTimeoutSeconds\": 0}"))
+                        .limits()
+                        .operationRead())
+                .isGreaterThan(Duration.ofDays(7));
+    }
 
-@Test
-void everyAcceptedNumberCanBeUsed() {
-assertSoftly(softly -> {
-for (Key<?> key : Catalogue.keys()) {
-if (key.type() == KeyType.INTEGER && key.isImplemented()) {
-IntStream.of(Math.max(-1, key.least()), 0, 1, key.most()).distinct().forEach(value ->
-files.loadText("{\"RaftEnabled\": true, \"RaftDataDir\": \"raft\", \"" + key + "\": " + value + "}").configuration().ifPresent(c -> softly.assertThatCode(() -> use(c)).as("%s = %d", key, value).doesNotThrowAnyException()));
-}
-}
-});
-}
+    @Test
+    void everyAcceptedNumberCanBeUsed() {
+        assertSoftly(softly -> {
+            for (Key<?> key : Catalogue.keys()) {
+                if (key.type() == KeyType.INTEGER && key.isImplemented()) {
+                    IntStream.of(Math.max(-1, key.least()), 0, 1, key.most())
+                            .distinct()
+                            .forEach(value -> files.loadText("{\"RaftEnabled\": true, \"RaftDataDir\": \"raft\", \""
+                                            + key + "\": " + value + "}")
+                                    .configuration()
+                                    .ifPresent(c -> softly.assertThatCode(() -> use(c))
+                                            .as("%s = %d", key, value)
+                                            .doesNotThrowAnyException()));
+                }
+            }
+        });
+    }
 
-private static void use(Configuration c) {
-ToMysql.settings(c);
-ToHttp.settings(c);
-ToProbing.settings(c);
-ToRaft.settings(c);
-ToHooks.settings(c);
-ToSupervision.housekeeping(c);
-}
+    private static void use(Configuration c) {
+        ToMysql.settings(c);
+        ToHttp.settings(c);
+        ToProbing.settings(c);
+        ToRaft.settings(c);
+        ToHooks.settings(c);
+        ToSupervision.housekeeping(c);
+    }
 }

@@ -6,10 +6,9 @@ import io.quorate.settings.ProcessKeys;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.List;
 import java.util.Map;
-import java.util.regex.Pattern;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -66,16 +65,14 @@ class SecurityChecksTest {
                                 .replace("$RAFT", "'RaftEnabled': true, 'RaftDataDir': 'raft'")
                                 .replace('\'', '"')
                         + "}");
-        CheckConfig.Report report =
-                CheckConfig.run(List.of(Path.of("base.json"), Path.of("a.json")), files.surroundings());
+        LoadResult loaded = files.load("base.json", "a.json");
 
-        assertThat(report.exitCode()).as(report.text()).isZero();
-        assertThat(Pattern.compile("warning: (\\w+)")
-                        .matcher(report.text())
-                        .results()
-                        .map(found -> found.group(1))
+        assertThat(loaded.errors()).isEmpty();
+        assertThat(Stream.concat(
+                                loaded.warnings().stream(),
+                                SecurityChecks.of(loaded.configuration().orElseThrow()).stream())
+                        .flatMap(finding -> finding.key().stream())
                         .collect(Collectors.joining(" ")))
-                .as(report.text())
                 .isEqualTo(key);
     }
 

@@ -132,24 +132,6 @@ class EncryptionTest {
     }
 
     @Test
-    void anEncryptedKeyNeedsItsPassPhrase() throws IOException, InterruptedException {
-        files.openssl("pkcs8 -topk8 -v2 aes-256-cbc -passout pass:secret -in server-key.pem -out locked-key.pem");
-        Encryption locked = new Encryption(
-                folder.resolve("server.pem"),
-                folder.resolve("locked-key.pem"),
-                Optional.empty(),
-                false,
-                Optional.empty());
-        assertThat(new Certificates(locked, question -> Optional.of("secret".toCharArray())).serverEngine())
-                .isNotNull();
-        assertThatThrownBy(() -> new Certificates(locked, question -> Optional.of("wrong".toCharArray())))
-                .hasMessageContaining("wrong pass phrase?")
-                .hasMessageNotContaining("secret");
-        assertThatThrownBy(() -> new Certificates(locked, question -> Optional.empty()))
-                .hasMessageContaining("no terminal to ask for its pass phrase");
-    }
-
-    @Test
     void saysWhatIsWrongWithTheFiles() {
         Encryption missing = files.encryption("nobody");
         assertThatThrownBy(() -> TestNode.await(HttpServer.start(

@@ -13,6 +13,7 @@ import io.quorate.config.ConfigurationLoader;
 import io.quorate.config.LoadResult;
 import io.quorate.config.SecurityChecks;
 import io.quorate.config.Surroundings;
+import io.quorate.config.TlsFileChecks;
 import io.quorate.settings.HttpSecurityKeys;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -49,6 +50,7 @@ public final class KvCommand implements Callable<Integer> {
         Path folder = folder();
         Configuration configuration = configuration(folder, join, given.get(HttpSecurityKeys.USE_SSL));
         SecurityChecks.of(configuration).forEach(spec.commandLine().getErr()::println);
+        TlsFileChecks.atStart(configuration).forEach(spec.commandLine().getErr()::println);
         Node node = Node.start(configuration, NodeMode.KEYS_ONLY);
         NodeProcess process = NodeProcess.of(node, () -> leave(folder));
         PeersFileUpdater.start(node, options.folder());

@@ -6,6 +6,7 @@ import io.quorate.app.process.Signals;
 import io.quorate.config.Configuration;
 import io.quorate.config.LiveConfiguration;
 import io.quorate.config.SecurityChecks;
+import io.quorate.config.TlsFileChecks;
 import java.util.Optional;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
@@ -36,6 +37,7 @@ public final class ServerCommand implements Callable<Integer> {
             return 1;
         }
         SecurityChecks.of(configuration.get()).forEach(spec.commandLine().getErr()::println);
+        TlsFileChecks.atStart(configuration.get()).forEach(spec.commandLine().getErr()::println);
         Node node = Node.start(new LiveConfiguration(configuration.get(), configFiles::read), NodeMode.ALL);
         NodeProcess process = NodeProcess.of(node, () -> {});
         Signals.on("HUP", node::reload);

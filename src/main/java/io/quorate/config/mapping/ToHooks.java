@@ -1,6 +1,5 @@
 package io.quorate.config.mapping;
 
-import io.quorate.client.ClientTls;
 import io.quorate.config.Configuration;
 import io.quorate.hooks.HookForm;
 import io.quorate.hooks.HookPoint;
@@ -8,6 +7,7 @@ import io.quorate.hooks.HookSettings;
 import io.quorate.model.Secret;
 import io.quorate.settings.Catalogue;
 import io.quorate.settings.HookKeys;
+import io.quorate.tls.TlsContexts;
 import java.util.EnumMap;
 import java.util.List;
 import java.util.Map;
@@ -44,7 +44,7 @@ public final class ToHooks {
                 c.get(HookKeys.PROCESSES_SHELL_COMMAND),
                 c.duration(HookKeys.HOOK_TIMEOUT_SECONDS),
                 new HookSettings.Confidential(c.secretVariables(), secrets(c)),
-                file -> ClientTls.trusting(file, ""));
+                TlsContexts::trusting);
     }
 
     private static List<String> secrets(Configuration c) {

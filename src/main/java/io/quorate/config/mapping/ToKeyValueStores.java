@@ -1,9 +1,7 @@
 package io.quorate.config.mapping;
 
-import io.quorate.client.ClientTls;
 import io.quorate.config.Configuration;
 import io.quorate.kv.KeyValueStore;
-import io.quorate.kv.TrustAnybody;
 import io.quorate.kv.consul.ConsulSettings;
 import io.quorate.kv.consul.ConsulStore;
 import io.quorate.kv.etcd.EtcdSettings;
@@ -11,6 +9,8 @@ import io.quorate.kv.etcd.EtcdStore;
 import io.quorate.kv.zookeeper.ZooKeeperStore;
 import io.quorate.settings.Key;
 import io.quorate.settings.PublishingKeys;
+import io.quorate.tls.PassphrasePrompt;
+import io.quorate.tls.TlsContexts;
 import java.net.URI;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -41,8 +41,8 @@ public final class ToKeyValueStores {
 
     private static ConsulSettings consul(Configuration c, String agent) {
         Optional<SSLContext> tls = c.get(PublishingKeys.CONSUL_SKIP_VERIFY)
-                ? Optional.of(TrustAnybody.context())
-                : c.optionalText(PublishingKeys.CONSUL_CA_FILE).map(file -> ClientTls.trusting(Path.of(file), ""));
+                ? Optional.of(TlsContexts.of(Optional.empty(), TlsContexts.trust(Optional.empty(), true)))
+                : c.optionalText(PublishingKeys.CONSUL_CA_FILE).map(Path::of).map(TlsContexts::trusting);
         return new ConsulSettings(
                 address(PublishingKeys.CONSUL_ADDRESS, c.get(PublishingKeys.CONSUL_SCHEME) + "://" + agent, 8500),
                 c.get(PublishingKeys.CONSUL_ACL_TOKEN),
@@ -60,12 +60,12 @@ public final class ToKeyValueStores {
         Optional<Path> authorities = c.optionalText(PublishingKeys.ETCD_CA_FILE).map(Path::of);
         Optional<Path> certificate =
                 c.optionalText(PublishingKeys.ETCD_CERT_FILE).map(Path::of);
+        Optional<Path> key = c.optionalText(PublishingKeys.ETCD_KEY_FILE).map(Path::of);
         Optional<SSLContext> tls = authorities.isPresent() || certificate.isPresent()
-                ? Optional.of(ClientTls.context(
-                        authorities,
-                        "",
-                        certificate,
-                        c.optionalText(PublishingKeys.ETCD_KEY_FILE).map(Path::of)))
+                ? Optional.of(TlsContexts.of(
+                        certificate.map(
+                                file -> TlsContexts.identity(file, key.orElse(file), PassphrasePrompt::entered)),
+                        TlsContexts.trust(authorities, false)))
                 : Optional.empty();
         return new EtcdSettings(endpoints, c.get(PublishingKeys.ETCD_USER), c.get(PublishingKeys.ETCD_PASSWORD), tls);
     }

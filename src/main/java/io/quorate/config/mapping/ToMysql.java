@@ -22,9 +22,9 @@ public final class ToMysql {
     private static final Duration DNS_LIMIT = Duration.ofSeconds(2);
 
     /** Socket timeouts are milliseconds in an {@code int}. */
-private static final Duration LONGEST_READ = Duration.ofDays(20);
+    private static final Duration LONGEST_READ = Duration.ofDays(20);
 
-private ToMysql() {}
+    private ToMysql() {}
 
     public static Settings settings(Configuration c) {
         return new Settings(
@@ -44,7 +44,9 @@ private ToMysql() {}
         return new Settings.TimeLimits(
                 connect,
                 read,
-                c.optionalDuration(TopologyKeys.MYSQL_TOPOLOGY_READ_TIMEOUT_SECONDS).filter(limit -> limit.compareTo(LONGEST_READ) < 0).orElse(LONGEST_READ),
+                c.optionalDuration(TopologyKeys.MYSQL_TOPOLOGY_READ_TIMEOUT_SECONDS)
+                        .filter(limit -> limit.compareTo(LONGEST_READ) < 0)
+                        .orElse(LONGEST_READ),
                 probe.isZero() ? connect.plus(read).plusSeconds(2) : probe,
                 c.duration(BackendKeys.MYSQL_CONNECTION_LIFETIME_SECONDS));
     }

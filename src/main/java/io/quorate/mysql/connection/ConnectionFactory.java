@@ -9,7 +9,6 @@ import io.quorate.mysql.sql.Deadline;
 import io.quorate.mysql.sql.Failures;
 import java.io.IOException;
 import java.net.InetAddress;
-import java.security.GeneralSecurityException;
 import java.sql.Connection;
 import java.sql.Driver;
 import java.sql.SQLException;
@@ -256,7 +255,7 @@ public final class ConnectionFactory {
     private SocketTransport.Trust trust() throws SSLException {
         try {
             return tls.trust();
-        } catch (IOException | GeneralSecurityException e) {
+        } catch (IOException e) {
             throw new SSLException(e.getMessage(), e);
         }
     }

@@ -1,28 +1,12 @@
-package io.quorate.kv;
+package io.quorate.tls;
 
 import java.net.Socket;
-import java.security.GeneralSecurityException;
 import java.security.cert.X509Certificate;
-import javax.net.ssl.SSLContext;
 import javax.net.ssl.SSLEngine;
-import javax.net.ssl.TrustManager;
 import javax.net.ssl.X509ExtendedTrustManager;
 
-/** Encryption without asking who is at the other end, nor by which name: the operator said so. */
-public final class TrustAnybody extends X509ExtendedTrustManager {
-
-    private TrustAnybody() {}
-
-    /** For clients. */
-    public static SSLContext context() {
-        try {
-            SSLContext context = SSLContext.getInstance("TLS");
-            context.init(null, new TrustManager[] {new TrustAnybody()}, null);
-            return context;
-        } catch (GeneralSecurityException e) {
-            throw new IllegalStateException("this Java cannot encrypt: " + e.getMessage(), e);
-        }
-    }
+/** Accepts any certificate and host name, for the {@code SkipVerify} keys. */
+final class TrustAllManager extends X509ExtendedTrustManager {
 
     @Override
     public void checkClientTrusted(X509Certificate[] chain, String kind) {}

@@ -1,0 +1,98 @@
+package io.quorate.tls;
+
+import java.io.IOException;
+import java.nio.file.Path;
+import java.security.GeneralSecurityException;
+import java.security.KeyStore;
+import java.security.PrivateKey;
+import java.security.PublicKey;
+import java.security.Signature;
+import java.security.cert.X509Certificate;
+import java.security.interfaces.RSAKey;
+import java.util.List;
+import java.util.Optional;
+import javax.net.ssl.KeyManager;
+import javax.net.ssl.KeyManagerFactory;
+import javax.net.ssl.SSLContext;
+import javax.net.ssl.TrustManager;
+import javax.net.ssl.TrustManagerFactory;
+import javax.net.ssl.X509ExtendedTrustManager;
+
+/** Builds TLS contexts from {@link Pem} files. An unusable file is an {@link IllegalArgumentException}. */
+public final class TlsContexts {
+
+    private TlsContexts() {}
+
+    /** For a client without a certificate. */
+    public static SSLContext trusting(Path authorities) {
+        return of(Optional.empty(), trust(Optional.of(authorities), false));
+    }
+
+    public static SSLContext of(Optional<KeyManager> identity, TrustManager trust) {
+        try {
+            SSLContext context = SSLContext.getInstance("TLS");
+            context.init(identity.stream().toArray(KeyManager[]::new), new TrustManager[] {trust}, null);
+            return context;
+        } catch (GeneralSecurityException e) {
+            throw new IllegalStateException("TLS is unavailable in this JVM", e);
+        }
+    }
+
+    /** @param authorities empty for the JDK's trust store */
+    public static X509ExtendedTrustManager trust(Optional<Path> authorities, boolean skipVerify) {
+        if (skipVerify) {
+            return new TrustAllManager();
+        }
+        try {
+            KeyStore store = emptyStore();
+            for (X509Certificate authority : authorities.map(Pem::certificates).orElse(List.of())) {
+                store.setCertificateEntry("ca" + store.size(), authority);
+            }
+            TrustManagerFactory factory = TrustManagerFactory.getInstance("PKIX");
+            factory.init(authorities.isPresent() ? store : null);
+            return (X509ExtendedTrustManager) factory.getTrustManagers()[0];
+        } catch (GeneralSecurityException | IOException e) {
+            throw new IllegalArgumentException("cannot load the CA certificates: " + e.getMessage(), e);
+        }
+    }
+
+    /** A certificate chain, leaf first, with its private key. */
+    public static KeyManager identity(Path certificate, Path privateKey, Passphrases passphrases) {
+        List<X509Certificate> chain = Pem.certificates(certificate);
+        PrivateKey key = Pem.privateKey(privateKey, passphrases);
+        try {
+            if (!isPair(key, chain.get(0).getPublicKey())) {
+                throw new IllegalArgumentException(
+                        privateKey + " is not the key of the first certificate in " + certificate);
+            }
+            KeyStore store = emptyStore();
+            store.setKeyEntry("own", key, new char[0], chain.toArray(X509Certificate[]::new));
+            KeyManagerFactory factory = KeyManagerFactory.getInstance(KeyManagerFactory.getDefaultAlgorithm());
+            factory.init(store, new char[0]);
+            return factory.getKeyManagers()[0];
+        } catch (GeneralSecurityException | IOException e) {
+            throw new IllegalArgumentException(
+                    certificate + " cannot be used with " + privateKey + ": " + e.getMessage(), e);
+        }
+    }
+
+    private static boolean isPair(PrivateKey key, PublicKey certified) throws GeneralSecurityException {
+        if (key instanceof RSAKey rsa) {
+            return certified instanceof RSAKey other && rsa.getModulus().equals(other.getModulus());
+        }
+        Signature signature =
+                Signature.getInstance(key.getAlgorithm().equals("EC") ? "SHA256withECDSA" : key.getAlgorithm());
+        signature.initSign(key);
+        signature.update((byte) 0);
+        byte[] signed = signature.sign();
+        signature.initVerify(certified);
+        signature.update((byte) 0);
+        return signature.verify(signed);
+    }
+
+    private static KeyStore emptyStore() throws GeneralSecurityException, IOException {
+        KeyStore store = KeyStore.getInstance("PKCS12");
+        store.load(null, null);
+        return store;
+    }
+}

@@ -1,0 +1,117 @@
+package io.quorate.config;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.quorate.cluster.Certificates;
+import io.quorate.config.Finding.Severity;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Optional;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+/** Keys and certificates as openssl writes them. */
+class TlsFilesTest {
+
+    @TempDir
+    @SuppressWarnings("NullAway.Init")
+    static Path folder;
+
+    private final ConfigFiles files = new ConfigFiles(folder);
+
+    @BeforeAll
+    static void makeKeys() throws Exception {
+        openssl("genrsa -traditional -out rsa.key 2048");
+        openssl("genrsa -out other-rsa.key 2048");
+        openssl("ecparam -name prime256v1 -genkey -out ec.key");
+        openssl("ecparam -name prime256v1 -genkey -out other-ec.key");
+        openssl("genpkey -algorithm ed25519 -out ed.key");
+        for (String name : List.of("rsa", "ec", "ed")) {
+            openssl("req -x509 -subj /CN=node -key %s.key -out %s.crt".formatted(name, name));
+        }
+        Files.writeString(folder.resolve("empty"), "");
+        Files.writeString(
+                folder.resolve("cut.key"),
+                Files.readString(folder.resolve("rsa.key")).replaceFirst("\n.{64}", ""));
+    }
+
+    private static void openssl(String arguments) throws Exception {
+        new Certificates(folder).openssl(List.of(arguments.split(" ")));
+    }
+
+    private List<Finding> check(String certificate, String key, String passphrase) {
+        Configuration c = files.good("{\"UseSSL\": true, \"SSLCertFile\": \"%s\", \"SSLPrivateKeyFile\": \"%s\"}"
+                .formatted(certificate, key));
+        return TlsFileChecks.of(
+                c, folder, file -> passphrase.isEmpty() ? Optional.empty() : Optional.of(passphrase.toCharArray()));
+    }
+
+    private int exitCode() {
+        return CheckConfig.run(List.of(Path.of("a.json")), files.surroundings()).exitCode();
+    }
+
+    @ParameterizedTest
+    @CsvSource({"rsa", "ec", "ed"})
+    void readsTraditionalAndPkcs8Keys(String name) throws Exception {
+        openssl("pkcs8 -topk8 -nocrypt -out 8.key -in " + name + ".key");
+        assertThat(check(name + ".crt", name + ".key", "")).isEmpty();
+        assertThat(check(name + ".crt", "8.key", "")).isEmpty();
+        assertThat(exitCode()).isZero();
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "rsa, rsa -traditional -aes256",
+        "ec, ec -des3",
+        "rsa, pkcs8 -topk8 -v2 aes-256-cbc",
+        "ec, pkcs8 -topk8 -v1 PBE-SHA1-3DES",
+        "ed, pkcs8 -topk8 -scrypt"
+    })
+    void anEncryptedKeyNeedsItsPassphrase(String name, String command) throws Exception {
+        openssl(command + " -passout pass:hunter2 -out locked.key -in " + name + ".key");
+        assertThat(check(name + ".crt", "locked.key", "hunter2")).isEmpty();
+        assertThat(check(name + ".crt", "locked.key", "hunter3"))
+                .singleElement()
+                .matches(Finding::isError)
+                .asString()
+                .doesNotContain("hunter");
+        assertThat(check(name + ".crt", "locked.key", ""))
+                .extracting(Finding::severity)
+                .containsExactly(Severity.WARNING);
+    }
+
+    @Test
+    void readsCombinedAndReformattedFiles() throws Exception {
+        String both = Files.readString(folder.resolve("rsa.key")) + Files.readString(folder.resolve("rsa.crt"));
+        for (String text : List.of(
+                "\uFEFF" + both.replace("\n", "\r\n"),
+                both.indent(4),
+                both.replace('\n', ' '),
+                "Bag Attributes\n" + both)) {
+            files.write("both.pem", text);
+            assertThat(check("both.pem", "both.pem", "")).isEmpty();
+        }
+        openssl("x509 -in rsa.crt -outform der -out rsa.der");
+        assertThat(check("rsa.der", "rsa.key", "")).isEmpty();
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "rsa.crt, missing, SSLPrivateKeyFile",
+        "rsa.crt, rsa.crt, SSLPrivateKeyFile",
+        "rsa.crt, cut.key, SSLPrivateKeyFile",
+        "rsa.crt, other-rsa.key, SSLPrivateKeyFile",
+        "ec.crt, other-ec.key, SSLPrivateKeyFile",
+        "rsa.crt, ec.key, SSLPrivateKeyFile",
+        "empty, rsa.key, SSLCertFile",
+        "rsa.key, rsa.key, SSLCertFile"
+    })
+    void checkConfigNamesTheUnusableFile(String certificate, String key, String setting) {
+        assertThat(check(certificate, key, "")).extracting(Finding::key).containsExactly(Optional.of(setting));
+        assertThat(exitCode()).isEqualTo(1);
+    }
+}
