@@ -1,6 +1,7 @@
 package io.quorate.mysql.jdbc;
 
 import io.quorate.model.ScheduledEvents.Name;
+import io.quorate.model.ServerVersion;
 import io.quorate.mysql.probe.EventReader;
 import io.quorate.mysql.probe.ServerProfile;
 import io.quorate.mysql.sql.Cleanup;
@@ -25,10 +26,10 @@ final class EventSwitch {
             "SELECT event_schema, event_name, status, definer, sql_mode, character_set_client, collation_connection FROM information_schema.events";
 
     /** A backup lock blocks {@code ALTER EVENT}. */
-    private static final String PREPARE =
+    static final String PREPARE =
             "SET @client = @@character_set_client, @collation = @@collation_connection, sql_log_bin = 0, lock_wait_timeout = 3";
 
-    private static final String RESTORE =
+    static final String RESTORE =
             "SET character_set_client = @client, collation_connection = @collation, sql_log_bin = 1, lock_wait_timeout = DEFAULT, sql_mode = DEFAULT";
 
     private static final int LOCK_WAIT_TIMEOUT = 1205;
@@ -41,9 +42,11 @@ final class EventSwitch {
     EventSwitch(Session session, ServerProfile profile) {
         this.session = session;
         this.profile = profile;
-        this.disabled = !profile.version().isMariaDb() && profile.version().isAtLeast(8, 2, 0)
-                ? "DISABLE ON REPLICA"
-                : "DISABLE ON SLAVE";
+        this.disabled = disabledStatus(profile.version());
+    }
+
+    static String disabledStatus(ServerVersion version) {
+        return !version.isMariaDb() && version.isAtLeast(8, 2, 0) ? "DISABLE ON REPLICA" : "DISABLE ON SLAVE";
     }
 
     /** See {@link io.quorate.mysql.ServerGateway#enableEvents}. */
@@ -55,7 +58,7 @@ final class EventSwitch {
             alter(toEnable, "ENABLE");
         } else {
             alter(select(all, true, name -> !wanted.contains(name)), disabled);
-            Cleanup.after(session, "SET GLOBAL event_scheduler = ON", same -> alter(toEnable, "ENABLE"));
+            Cleanup.after(session, Statements.START_SCHEDULER, same -> alter(toEnable, "ENABLE"));
         }
         Set<Name> present = all.stream().map(EventReader::name).collect(Collectors.toSet());
         List<Name> missing =
@@ -80,7 +83,7 @@ final class EventSwitch {
         }
         // Clearing super_read_only would let the events run.
         session.ask("SET GLOBAL event_scheduler = OFF");
-        return Cleanup.after(session, "SET GLOBAL event_scheduler = ON", same -> disableDespiteSuperReadOnly(events));
+        return Cleanup.after(session, Statements.START_SCHEDULER, same -> disableDespiteSuperReadOnly(events));
     }
 
     private boolean disableDespiteSuperReadOnly(List<Row> events) throws SQLException {

@@ -12,7 +12,6 @@ import io.quorate.mysql.sql.Calls;
 import io.quorate.mysql.sql.Row;
 import io.quorate.mysql.sql.ServerException;
 import io.quorate.mysql.sql.Session;
-import io.quorate.mysql.sql.SqlText;
 import java.sql.SQLException;
 import java.util.List;
 import java.util.Optional;
@@ -112,12 +111,12 @@ final class JdbcBinaryLogs implements BinaryLogs {
 
     @Override
     public void flush() throws ServerException {
-        calls.call(session -> session.ask("FLUSH BINARY LOGS"));
+        calls.call(session -> session.ask(Statements.FLUSH_BINARY_LOGS));
     }
 
     @Override
     public void purgeTo(String file) throws ServerException {
-        calls.call(session -> session.ask("PURGE BINARY LOGS TO " + SqlText.quote(file)));
+        calls.call(session -> session.ask(Statements.purgeBinaryLogs(file)));
     }
 
     @Override

@@ -112,7 +112,7 @@ final class JdbcClients implements Clients {
 
     @Override
     public void turnAway(boolean isWanted) throws ServerException {
-        calls.call(session -> session.ask("SET GLOBAL offline_mode = " + (isWanted ? 1 : 0)));
+        calls.call(session -> session.ask(Statements.setOfflineMode(isWanted)));
     }
 
     @Override

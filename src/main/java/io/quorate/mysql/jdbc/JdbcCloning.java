@@ -8,7 +8,6 @@ import io.quorate.mysql.sql.Failures;
 import io.quorate.mysql.sql.Row;
 import io.quorate.mysql.sql.ServerException;
 import io.quorate.mysql.sql.Session;
-import io.quorate.mysql.sql.SqlText;
 import java.sql.SQLException;
 import java.util.List;
 import java.util.Optional;
@@ -71,7 +70,7 @@ final class JdbcCloning implements Cloning {
             session.ask("SET GLOBAL super_read_only = 0");
         }
         try {
-            session.ask("INSTALL PLUGIN clone SONAME 'mysql_clone.so'");
+            session.ask(Statements.INSTALL_CLONE);
         } finally {
             if (isClosed) {
                 session.ask("SET GLOBAL super_read_only = 1");
@@ -85,7 +84,7 @@ final class JdbcCloning implements Cloning {
         return onNewConnection.call(session -> {
             // With super_read_only the server fails half-way, its data gone.
             session.ask("SET GLOBAL super_read_only = 0");
-            session.ask("SET GLOBAL clone_valid_donor_list = " + SqlText.quote(donor.toString()));
+            session.ask(Statements.allowDonor(donor));
             try {
                 takeAsAnybody(session, donor);
                 return true;
@@ -117,9 +116,7 @@ final class JdbcCloning implements Cloning {
     }
 
     private static String statement(InstanceKey donor, Accounts.Account account) {
-        return "CLONE INSTANCE FROM " + SqlText.quote(account.user()) + "@" + SqlText.quote(donor.host()) + ":"
-                + donor.port() + " IDENTIFIED BY "
-                + SqlText.quote(account.password().reveal());
+        return Statements.cloneFrom(donor, account.user(), account.password());
     }
 
     @Override

@@ -294,7 +294,7 @@ final class JdbcServerGateway implements ServerGateway {
 
     @Override
     public void killQuery(long connectionId) throws ServerException {
-        call(callLimit, line -> line.ask("KILL QUERY " + connectionId));
+        call(callLimit, line -> line.ask(Statements.killQuery(connectionId)));
     }
 
     @Override

@@ -106,7 +106,7 @@ public final class JdbcTransactionHistory implements TransactionHistory {
     }
 
     private static boolean injectEmpty(Session session, Gtid gtid) throws SQLException {
-        session.ask("SET SESSION GTID_NEXT = '" + gtid + "'");
+        session.ask(Statements.setGtidNext(gtid.toString()));
         @Nullable SQLException failure = null;
         try {
             session.ask("BEGIN");
@@ -130,7 +130,7 @@ public final class JdbcTransactionHistory implements TransactionHistory {
             if (before != null) {
                 session.ask("ROLLBACK");
             }
-            session.ask("SET SESSION GTID_NEXT = 'AUTOMATIC'");
+            session.ask(Statements.setGtidNext("AUTOMATIC"));
         } catch (SQLException e) {
             SQLException lost = new SQLException("GTID_NEXT cannot be restored: " + e.getMessage(), "08S01", e);
             if (before != null) {
@@ -157,11 +157,11 @@ public final class JdbcTransactionHistory implements TransactionHistory {
 
     @Override
     public void setPurged(GtidSet set) throws ServerException {
-        calls.call(session -> session.ask("SET GLOBAL gtid_purged = '" + set.toLine() + "'"));
+        calls.call(session -> session.ask(Statements.setGtidPurged(set.toLine())));
     }
 
     @Override
     public void adoptOwnPosition() throws ServerException {
-        calls.call(session -> session.ask("SET GLOBAL gtid_slave_pos = @@GLOBAL.gtid_binlog_pos"));
+        calls.call(session -> session.ask(Statements.ADOPT_OWN_POSITION));
     }
 }

@@ -16,7 +16,6 @@ import io.quorate.mysql.sql.Row;
 import io.quorate.mysql.sql.Session;
 import java.sql.SQLException;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -219,25 +218,7 @@ public final class ReplicationCommands {
     void setReadOnly(Session session, boolean readOnly, boolean withSuper, Duration patience) throws SQLException {
         ServerProfile profile = script.introduce(session);
         boolean hasSuper = profile.has("super_read_only");
-        // It implies the other. Each statement waits for locks, and would have the whole patience to itself.
-        boolean isOne = hasSuper && withSuper && profile.version().isAtLeast(5, 7, 8);
-        List<String> statements = new ArrayList<>();
-        if (readOnly) {
-            statements.add("SET SESSION lock_wait_timeout = " + Math.max(1, patience.toSeconds()));
-        }
-        if (hasSuper && !readOnly) {
-            statements.add("SET GLOBAL super_read_only = 0");
-        }
-        if (!readOnly || !isOne) {
-            statements.add("SET GLOBAL read_only = " + (readOnly ? 1 : 0));
-        }
-        if (hasSuper && readOnly && withSuper) {
-            statements.add("SET GLOBAL super_read_only = 1");
-        }
-        if (readOnly) {
-            statements.add("SET SESSION lock_wait_timeout = DEFAULT");
-        }
-        session.askAll(statements);
+        session.askAll(Statements.of(profile.version()).setReadOnly(readOnly, withSuper, patience, hasSuper));
     }
 
     /** @param variable which one it is on such a server; the plugin may have been loaded a moment ago; without one it is off */
@@ -255,7 +236,7 @@ public final class ReplicationCommands {
                     "HY000",
                     NO_SUCH_VARIABLE);
         }
-        session.ask("SET GLOBAL " + name + " = " + (enabled ? 1 : 0));
+        session.ask(Statements.setGlobal(name, enabled));
     }
 
     /** Of the plugin that brings this variable; both have new names from 8.0.26 on. The old client drops single quotes. */

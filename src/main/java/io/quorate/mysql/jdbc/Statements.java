@@ -12,8 +12,6 @@ import io.quorate.mysql.ReplicationThreads;
 import io.quorate.mysql.ServerGateway;
 import io.quorate.mysql.SourceChange;
 import io.quorate.mysql.dialect.Dialect;
-import io.quorate.mysql.dialect.MariaDbDialect;
-import io.quorate.mysql.dialect.MySqlDialect;
 import io.quorate.mysql.sql.SqlText;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -21,19 +19,26 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * The statements that a server of that version would be sent, for people who want to see them first. Pure texts; a
- * server that knows only the older or newer words gets those when it comes to it.
+ * Builds the statements that change a server, for execution and dry runs alike; replication statements come from the
+ * {@link Dialect}. A dry run takes from the version what execution asks the server, such as the semi-sync plugin's names.
  */
 public final class Statements {
 
+    public static final String FLUSH_BINARY_LOGS = "FLUSH BINARY LOGS";
+    public static final String ADOPT_OWN_POSITION = "SET GLOBAL gtid_slave_pos = @@GLOBAL.gtid_binlog_pos";
+    public static final String INSTALL_CLONE = "INSTALL PLUGIN clone SONAME 'mysql_clone.so'";
+    static final String START_SCHEDULER = "SET GLOBAL event_scheduler = ON";
+
+    private final ServerVersion version;
     private final Dialect dialect;
 
-    private Statements(Dialect dialect) {
-        this.dialect = dialect;
+    private Statements(ServerVersion version) {
+        this.version = version;
+        this.dialect = Dialect.of(version);
     }
 
     public static Statements of(ServerVersion version) {
-        return new Statements(Dialect.of(version));
+        return new Statements(version);
     }
 
     public String stop(String channel, ReplicationThreads threads) {
@@ -92,7 +97,7 @@ public final class Statements {
         return dialect.resetBinaryLogs();
     }
 
-    public String purgeBinaryLogs(String file) {
+    public static String purgeBinaryLogs(String file) {
         return "PURGE BINARY LOGS TO " + SqlText.quote(file);
     }
 
@@ -105,20 +110,20 @@ public final class Statements {
         return dialect.replicationStatus().get(0);
     }
 
-    /** @param status {@code ENABLE} or {@code DISABLE ON REPLICA} */
-    public static List<String> alterEvents(List<ScheduledEvents.Name> events, String status) {
-        List<String> all = new ArrayList<>(List.of("SET sql_log_bin = 0"));
+    public List<String> switchEvents(List<ScheduledEvents.Name> events, boolean enable) {
+        String status = enable ? "ENABLE" : EventSwitch.disabledStatus(version);
+        List<String> all = new ArrayList<>(List.of(EventSwitch.PREPARE));
         events.forEach(event -> all.add(EventSwitch.statement("<unchanged>", event, status)));
-        all.add("SET sql_log_bin = 1");
+        all.add(EventSwitch.RESTORE);
+        if (enable) {
+            all.add(START_SCHEDULER);
+        }
         return all;
     }
 
     /** With the variable names that are usual for the version. */
     public List<String> configureSemiSync(SemiSyncSettings settings) {
-        return configureSemiSync(
-                settings,
-                dialect instanceof MySqlDialect mysql && mysql.saysSource(),
-                dialect instanceof MariaDbDialect);
+        return configureSemiSync(settings, hasNewSemiSyncNames(), version.isMariaDb());
     }
 
     static List<String> configureSemiSync(SemiSyncSettings settings, boolean hasNewNames, boolean isMariaDb) {
@@ -132,5 +137,69 @@ public final class Statements {
             all.add(set + "wait_for_" + replica + "_count = " + settings.waitForReplicas());
         }
         return all;
+    }
+
+    private boolean hasNewSemiSyncNames() {
+        return !version.isMariaDb() && version.isAtLeast(8, 0, 26);
+    }
+
+    public String setSemiSync(boolean asSource, boolean enabled) {
+        List<String> sides = hasNewSemiSyncNames() ? List.of("source", "replica") : List.of("master", "slave");
+        return setGlobal("rpl_semi_sync_" + sides.get(asSource ? 0 : 1) + "_enabled", enabled);
+    }
+
+    public List<String> setReadOnly(boolean readOnly, boolean withSuper, Duration patience) {
+        return setReadOnly(readOnly, withSuper, patience, !version.isMariaDb() && version.isAtLeast(5, 7, 8));
+    }
+
+    List<String> setReadOnly(boolean readOnly, boolean withSuper, Duration patience, boolean hasSuper) {
+        // super_read_only implies read_only, and two statements could each wait for the whole timeout.
+        boolean isOne = hasSuper && withSuper && version.isAtLeast(5, 7, 8);
+        List<String> statements = new ArrayList<>();
+        if (readOnly) {
+            statements.add("SET SESSION lock_wait_timeout = " + Math.max(1, patience.toSeconds()));
+        }
+        if (hasSuper && !readOnly) {
+            statements.add("SET GLOBAL super_read_only = 0");
+        }
+        if (!readOnly || !isOne) {
+            statements.add("SET GLOBAL read_only = " + (readOnly ? 1 : 0));
+        }
+        if (hasSuper && readOnly && withSuper) {
+            statements.add("SET GLOBAL super_read_only = 1");
+        }
+        if (readOnly) {
+            statements.add("SET SESSION lock_wait_timeout = DEFAULT");
+        }
+        return statements;
+    }
+
+    static String setGlobal(String variable, boolean enabled) {
+        return "SET GLOBAL " + variable + " = " + (enabled ? 1 : 0);
+    }
+
+    public static String setOfflineMode(boolean enabled) {
+        return setGlobal("offline_mode", enabled);
+    }
+
+    public static String setGtidNext(String gtid) {
+        return "SET SESSION GTID_NEXT = " + SqlText.quote(gtid);
+    }
+
+    public static String setGtidPurged(String set) {
+        return "SET GLOBAL gtid_purged = " + SqlText.quote(set);
+    }
+
+    public static String killQuery(long connectionId) {
+        return "KILL QUERY " + connectionId;
+    }
+
+    public static String allowDonor(InstanceKey donor) {
+        return "SET GLOBAL clone_valid_donor_list = " + SqlText.quote(donor.toString());
+    }
+
+    public static String cloneFrom(InstanceKey donor, String user, Secret password) {
+        return "CLONE INSTANCE FROM " + SqlText.quote(user) + "@" + SqlText.quote(donor.host()) + ":" + donor.port()
+                + " IDENTIFIED BY " + SqlText.quote(password.reveal());
     }
 }

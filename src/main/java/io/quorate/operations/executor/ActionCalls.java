@@ -1,5 +1,7 @@
 package io.quorate.operations.executor;
 
+import static io.quorate.operations.executor.StepCalls.statement;
+
 import io.quorate.mysql.BinaryLogFile;
 import io.quorate.mysql.BinaryLogs;
 import io.quorate.mysql.FailingTransaction;
@@ -25,17 +27,6 @@ public final class ActionCalls implements ServerAction.Cases<Call> {
         this.line = line;
         this.pause = pause;
         this.diary = diary;
-    }
-
-    private interface Statement {
-        void run() throws ServerException;
-    }
-
-    private static Call statement(Statement statement) {
-        return () -> {
-            statement.run();
-            return Optional.empty();
-        };
     }
 
     @Override

@@ -1,12 +1,12 @@
 package io.quorate.operations.executor;
 
 import io.quorate.model.InstanceKey;
+import io.quorate.model.Secret;
 import io.quorate.model.gtid.Gtid;
 import io.quorate.mysql.jdbc.Statements;
 import io.quorate.operations.plan.ServerAction;
 import java.util.Collections;
 import java.util.List;
-import java.util.stream.Stream;
 
 /** The statements that an action sends, for people to read; what is known only then stands in angle brackets. */
 final class ActionSql implements ServerAction.Cases<List<String>> {
@@ -35,12 +35,7 @@ final class ActionSql implements ServerAction.Cases<List<String>> {
 
     @Override
     public List<String> switchEvents(ServerAction.SwitchEvents action) {
-        return action.isEnabled()
-                ? Stream.concat(
-                                Stream.of("SET GLOBAL event_scheduler = ON"),
-                                Statements.alterEvents(action.events(), "ENABLE").stream())
-                        .toList()
-                : Statements.alterEvents(action.events(), "DISABLE ON REPLICA");
+        return sql.switchEvents(action.events(), action.isEnabled());
     }
 
     @Override
@@ -50,34 +45,33 @@ final class ActionSql implements ServerAction.Cases<List<String>> {
     }
 
     private static List<String> injected(String gtid) {
-        return List.of(
-                "SET SESSION GTID_NEXT = '" + gtid + "'", "BEGIN", "COMMIT", "SET SESSION GTID_NEXT = 'AUTOMATIC'");
+        return List.of(Statements.setGtidNext(gtid), "BEGIN", "COMMIT", Statements.setGtidNext("AUTOMATIC"));
     }
 
     @Override
     public List<String> forgetErrant(ServerAction.ForgetErrant action) {
         String kept = "<what it has executed then, without " + action.errant().toLine() + ">";
-        return List.of(sql.resetBinaryLogs(), "SET GLOBAL gtid_purged = '" + kept + "'");
+        return List.of(sql.resetBinaryLogs(), Statements.setGtidPurged(kept));
     }
 
     @Override
     public List<String> setPurged(ServerAction.SetPurged action) {
-        return List.of("SET GLOBAL gtid_purged = '" + action.set().toLine() + "'");
+        return List.of(Statements.setGtidPurged(action.set().toLine()));
     }
 
     @Override
     public List<String> flush(ServerAction.FlushBinaryLogs action) {
-        return Collections.nCopies(action.times(), "FLUSH BINARY LOGS");
+        return Collections.nCopies(action.times(), Statements.FLUSH_BINARY_LOGS);
     }
 
     @Override
     public List<String> purge(ServerAction.PurgeBinaryLogs action) {
-        return List.of(sql.purgeBinaryLogs(action.file()));
+        return List.of(Statements.purgeBinaryLogs(action.file()));
     }
 
     @Override
     public List<String> killQuery(ServerAction.KillQuery action) {
-        return List.of("KILL QUERY " + action.connectionId());
+        return List.of(Statements.killQuery(action.connectionId()));
     }
 
     /** One for each of them. */
@@ -88,7 +82,7 @@ final class ActionSql implements ServerAction.Cases<List<String>> {
 
     @Override
     public List<String> turnAway(ServerAction.TurnAwayClients action) {
-        return List.of("SET GLOBAL offline_mode = " + (action.isWanted() ? 1 : 0));
+        return List.of(Statements.setOfflineMode(action.isWanted()));
     }
 
     @Override
@@ -106,15 +100,14 @@ final class ActionSql implements ServerAction.Cases<List<String>> {
     public List<String> takeCopy(ServerAction.TakeCopy action) {
         InstanceKey donor = action.donor();
         return List.of(
-                "INSTALL PLUGIN clone SONAME 'mysql_clone.so'",
-                "SET GLOBAL clone_valid_donor_list = '" + donor + "'",
-                "CLONE INSTANCE FROM '<own account>'@'" + donor.host() + "':" + donor.port()
-                        + " IDENTIFIED BY '<hidden>'");
+                Statements.INSTALL_CLONE,
+                Statements.allowDonor(donor),
+                Statements.cloneFrom(donor, "<own account>", Secret.of("<hidden>")));
     }
 
     @Override
     public List<String> continueFromOwnLog(ServerAction.ContinueFromOwnLog action) {
-        return List.of("SET GLOBAL gtid_slave_pos = @@GLOBAL.gtid_binlog_pos");
+        return List.of(Statements.ADOPT_OWN_POSITION);
     }
 
     @Override

@@ -47,11 +47,11 @@ final class StepCalls implements Step.Cases<StepCalls.Call> {
         Optional<String> run() throws ServerException;
     }
 
-    private interface Statement {
+    interface Statement {
         void run() throws ServerException;
     }
 
-    private static Call statement(Statement statement) {
+    static Call statement(Statement statement) {
         return () -> {
             statement.run();
             return Optional.empty();

@@ -23,13 +23,11 @@ final class StepSql implements Step.Cases<List<String>> {
 
     private final Statements sql;
     private final UnaryOperator<InstanceKey> names;
-    private final boolean hasSuperReadOnly;
 
     /** @param names by which replicas are told of their sources */
     StepSql(ServerVersion version, UnaryOperator<InstanceKey> names) {
         this.sql = Statements.of(version);
         this.names = names;
-        this.hasSuperReadOnly = !version.isMariaDb();
     }
 
     @Override
@@ -119,20 +117,13 @@ final class StepSql implements Step.Cases<List<String>> {
 
     @Override
     public List<String> setReadOnly(Step.SetReadOnly step) {
-        if (!step.readOnly()) {
-            return hasSuperReadOnly
-                    ? List.of("SET GLOBAL super_read_only = 0", "SET GLOBAL read_only = 0")
-                    : List.of("SET GLOBAL read_only = 0");
-        }
-        return List.of(
-                hasSuperReadOnly && step.withSuper() ? "SET GLOBAL super_read_only = 1" : "SET GLOBAL read_only = 1");
+        return sql.setReadOnly(step.readOnly(), step.withSuper(), step.limit());
     }
 
     /** The variable's name depends on the plugin that the server has loaded. */
     @Override
     public List<String> setSemiSync(Step.SetSemiSync step) {
-        String side = step.side() == Step.SetSemiSync.Side.SOURCE ? "source" : "replica";
-        return List.of("SET GLOBAL rpl_semi_sync_" + side + "_enabled = " + (step.enabled() ? 1 : 0));
+        return List.of(sql.setSemiSync(step.side() == Step.SetSemiSync.Side.SOURCE, step.enabled()));
     }
 
     @Override
