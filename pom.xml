@@ -611,6 +611,7 @@
               <includes>
                 <include>io/quorate/client/**</include>
                 <include>io/quorate/cli/**</include>
+                <include>io/quorate/text/**</include>
               </includes>
             </configuration>
           </execution>

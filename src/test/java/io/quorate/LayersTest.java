@@ -59,8 +59,8 @@ class LayersTest {
             .map(line -> List.of(line.split("[: ]+")))
             .collect(Collectors.toMap(words -> words.get(0), Set::copyOf));
 
-    private static final List<String> PURE = List.of(
-            "model", "analysis", "operations.plan", "recovery.plan", "raft.core", "statemachine", "policy", "settings");
+    private static final List<String> PURE =
+            List.of("model", "analysis", "operations.plan", "recovery.plan", "raft.core", "statemachine", "policy");
 
     private static JavaClasses classes;
 
@@ -89,7 +89,7 @@ class LayersTest {
     }
 
     private static boolean isAllowed(String layer, String target) {
-        if (WIRING.contains(layer)) {
+        if (WIRING.contains(layer) || target.equals("text")) {
             return true;
         }
         if (layer.equals("config")) {

@@ -38,10 +38,6 @@ record Command(
         return names.get(0);
     }
 
-    boolean isDoneToServers() {
-        return kind == Kind.OPERATION || canBeShown();
-    }
-
     boolean canBeShown() {
         return kind == Kind.SHOWN || kind == Kind.PLANNED;
     }

@@ -1,5 +1,6 @@
 package io.quorate.cli;
 
+import io.quorate.text.Suggestion;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.util.ArrayList;
@@ -135,7 +136,7 @@ final class CommandTable {
         List<String> similar = new ArrayList<>();
         for (Command command : commands) {
             for (String other : command.names()) {
-                if (other.contains(name) || Spelling.distance(name, other) <= 2) {
+                if (other.contains(name) || Suggestion.distance(name, other) <= 2) {
                     similar.add(other);
                 }
             }

@@ -2,6 +2,8 @@ package io.quorate.concurrent;
 
 import akka.actor.typed.ActorSystem;
 import java.time.Duration;
+import java.util.concurrent.Executors;
+import java.util.concurrent.ScheduledExecutorService;
 
 /** Work that is done again and again. A round that fails is told in the log; to a scheduler it would be the last one. */
 public final class PeriodicTask {
@@ -17,6 +19,15 @@ public final class PeriodicTask {
     public static void each(Duration pause, ActorSystem<?> system, String failure, Runnable round) {
         system.scheduler()
                 .scheduleWithFixedDelay(pause, pause, () -> guarded(system, failure, round), system.executionContext());
+    }
+
+    /** A scheduler on its own daemon thread, for work that blocks. */
+    public static ScheduledExecutorService onOwnThread(String name) {
+        return Executors.newSingleThreadScheduledExecutor(work -> {
+            Thread thread = new Thread(work, name);
+            thread.setDaemon(true);
+            return thread;
+        });
     }
 
     private static void guarded(ActorSystem<?> system, String failure, Runnable round) {

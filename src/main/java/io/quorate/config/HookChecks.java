@@ -7,6 +7,7 @@ import io.quorate.hooks.Placeholder;
 import io.quorate.settings.Catalogue;
 import io.quorate.settings.HookKeys;
 import io.quorate.settings.Key;
+import io.quorate.text.Suggestion;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;

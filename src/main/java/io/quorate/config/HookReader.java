@@ -6,6 +6,7 @@ import io.quorate.hooks.HookForm;
 import io.quorate.hooks.HookTerms;
 import io.quorate.hooks.OnFailure;
 import io.quorate.model.Secret;
+import io.quorate.text.Suggestion;
 import java.net.URI;
 import java.net.URISyntaxException;
 import java.nio.file.Path;

@@ -3,6 +3,7 @@ package io.quorate.config;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.quorate.hooks.HookForm;
 import io.quorate.hooks.HookPoint;
+import io.quorate.text.Suggestion;
 import java.util.Arrays;
 import java.util.Collections;
 import java.util.EnumMap;

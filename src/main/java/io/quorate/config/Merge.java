@@ -7,6 +7,7 @@ import io.quorate.settings.Key;
 import io.quorate.settings.KeyType;
 import io.quorate.settings.Origin;
 import io.quorate.settings.Status;
+import io.quorate.text.Suggestion;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.LinkedHashMap;
@@ -97,7 +98,7 @@ final class Merge {
                     place,
                     name,
                     "unknown key " + name
-                            + Suggestion.forKey(name)
+                            + nearestKey(name)
                                     .map(near -> "; did you mean " + near + "?")
                                     .orElse("; it has no effect"));
             return known;
@@ -198,5 +199,10 @@ final class Merge {
             return Collections.unmodifiableMap(both);
         }
         return later;
+    }
+
+    static Optional<String> nearestKey(String name) {
+        return Suggestion.nearest(
+                name, Catalogue.keys().stream().map(Key::name).toList(), Math.max(2, name.length() / 4));
     }
 }

@@ -1,5 +1,6 @@
 package io.quorate.hooks;
 
+import io.quorate.text.Suggestion;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -144,7 +145,7 @@ public final class HookCommand {
         String name = braced.group(1);
         Optional<Placeholder> placeholder = Placeholder.ofName(name);
         if (placeholder.isEmpty()) {
-            SimilarName.among(Placeholder.allNames(), name)
+            Suggestion.nearest(name, Placeholder.allNames().stream().sorted().toList(), 2)
                     .ifPresent(meant -> note("{%s} is no placeholder and stays as it is; {%s} was perhaps meant"
                             .formatted(name, meant)));
         }

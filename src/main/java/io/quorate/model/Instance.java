@@ -53,56 +53,6 @@ public record Instance(
         Hindrances hindrances,
         ScheduledEvents events) {
 
-    /** Without scheduled events. */
-    public Instance(
-            InstanceKey key,
-            String alias,
-            long serverId,
-            String serverUuid,
-            ServerVersion version,
-            Duration uptime,
-            boolean isReadOnly,
-            boolean isSuperReadOnly,
-            BinaryLog binaryLog,
-            GtidState gtid,
-            List<ReplicationChannel> channels,
-            ReplicationLag lag,
-            SemiSync semiSync,
-            Optional<GroupMembership> group,
-            SortedSet<InstanceKey> replicas,
-            Place place,
-            Optional<PromotionRule> promotionRule,
-            String clusterAlias,
-            String clusterDomain,
-            boolean usesPseudoGtid,
-            boolean replicationCredentialsAvailable,
-            Hindrances hindrances) {
-        this(
-                key,
-                alias,
-                serverId,
-                serverUuid,
-                version,
-                uptime,
-                isReadOnly,
-                isSuperReadOnly,
-                binaryLog,
-                gtid,
-                channels,
-                lag,
-                semiSync,
-                group,
-                replicas,
-                place,
-                promotionRule,
-                clusterAlias,
-                clusterDomain,
-                usesPseudoGtid,
-                replicationCredentialsAvailable,
-                hindrances,
-                ScheduledEvents.NONE);
-    }
-
     public Instance {
         channels = List.copyOf(channels);
         replicas = Collections.unmodifiableSortedSet(new TreeSet<>(replicas));

@@ -33,36 +33,8 @@ public record SemiSync(
         int priority,
         boolean isLossless) {
 
-    /** With an unknown wait point, which does not count as lossless. */
-    public SemiSync(
-            boolean isAvailable,
-            boolean sourceEnabled,
-            boolean sourceActive,
-            Duration sourceTimeout,
-            int waitForReplicas,
-            boolean waitsAlone,
-            int sourceClients,
-            int waitingCommits,
-            boolean replicaEnabled,
-            boolean replicaActive,
-            int priority) {
-        this(
-                isAvailable,
-                sourceEnabled,
-                sourceActive,
-                sourceTimeout,
-                waitForReplicas,
-                waitsAlone,
-                sourceClients,
-                waitingCommits,
-                replicaEnabled,
-                replicaActive,
-                priority,
-                false);
-    }
-
     public static final SemiSync NONE =
-            new SemiSync(false, false, false, Duration.ZERO, 0, true, 0, 0, false, false, 0);
+            new SemiSync(false, false, false, Duration.ZERO, 0, true, 0, 0, false, false, 0, false);
 
     /** Whether commits wait for more acknowledgements than there are replicas connected to give them. */
     public boolean isShortOfReplicas() {

@@ -177,24 +177,6 @@ public final class Topology {
         return false;
     }
 
-    /** All servers below this one, nearest first. */
-    public List<Member> descendantsOf(InstanceKey key) {
-        List<Member> found = new ArrayList<>();
-        Set<InstanceKey> walked = new HashSet<>(Set.of(key));
-        List<Member> level = replicasOf(key);
-        while (!level.isEmpty()) {
-            List<Member> next = new ArrayList<>();
-            for (Member member : level) {
-                if (walked.add(member.key())) {
-                    found.add(member);
-                    next.addAll(replicasOf(member.key()));
-                }
-            }
-            level = next;
-        }
-        return found;
-    }
-
     /** The tree as the console prints it, for messages and failing tests. */
     @Override
     public String toString() {

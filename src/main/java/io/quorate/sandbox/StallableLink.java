@@ -121,11 +121,6 @@ public final class StallableLink implements AutoCloseable {
         setRoundTrip(Duration.ZERO);
     }
 
-    /** How many connections are open. */
-    public int connectionCount() {
-        return connections.size();
-    }
-
     /** Called before each portion is passed on; returns when it may. False if the connection is closed, or is to be. */
     synchronized boolean awaitPassage(LinkConnection connection) throws InterruptedException {
         while (isHeld.test(connection.account()) && !connection.isClosed()) {

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.model.UserPattern;
 import io.quorate.settings.HostPattern;
+import io.quorate.text.Suggestion;
 import java.util.regex.PatternSyntaxException;
 import org.assertj.core.api.Assertions;
 import org.junit.jupiter.api.Test;
@@ -60,8 +61,8 @@ class RegexSyntaxTest {
         assertThat(Suggestion.distance("abcd", "abdc")).isEqualTo(1);
         assertThat(Suggestion.distance("abcd", "abd")).isEqualTo(1);
         assertThat(Suggestion.distance("", "abc")).isEqualTo(3);
-        assertThat(Suggestion.forKey("MySQLToplogyUser")).contains("MySQLTopologyUser");
-        assertThat(Suggestion.forKey("listnaddress")).contains("ListenAddress");
-        assertThat(Suggestion.forKey("x")).isEmpty();
+        assertThat(Merge.nearestKey("MySQLToplogyUser")).contains("MySQLTopologyUser");
+        assertThat(Merge.nearestKey("listnaddress")).contains("ListenAddress");
+        assertThat(Merge.nearestKey("x")).isEmpty();
     }
 }

@@ -85,7 +85,8 @@ final class RaftNodes implements AutoCloseable {
                 Optional.empty(),
                 Optional.empty(),
                 Optional.empty(),
-                false);
+                false,
+                Map.of());
     }
 
     private Member start(Path folder, String address, List<String> addresses) {

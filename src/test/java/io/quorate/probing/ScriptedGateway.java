@@ -97,7 +97,8 @@ final class ScriptedGateway implements ServerGateway {
                 "",
                 false,
                 false,
-                Hindrances.NONE);
+                Hindrances.NONE,
+                ScheduledEvents.NONE);
     }
 
     @Override

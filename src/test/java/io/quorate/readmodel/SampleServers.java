@@ -14,6 +14,7 @@ import io.quorate.model.ProbeFailure;
 import io.quorate.model.ReplicationChannel;
 import io.quorate.model.ReplicationError;
 import io.quorate.model.ReplicationLag;
+import io.quorate.model.ScheduledEvents;
 import io.quorate.model.SemiSync;
 import io.quorate.model.ServerVersion;
 import io.quorate.model.ThreadState;
@@ -91,7 +92,8 @@ public final class SampleServers {
                 alias.isEmpty() ? "" : alias + ".example.com",
                 false,
                 true,
-                Hindrances.NONE);
+                Hindrances.NONE,
+                ScheduledEvents.NONE);
     }
 
     private static ReplicationChannel channel(String source, ThreadState threads) {

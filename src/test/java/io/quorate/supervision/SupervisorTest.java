@@ -18,6 +18,7 @@ import io.quorate.model.RecoveryRecord;
 import io.quorate.model.Topologies;
 import io.quorate.model.Topology;
 import io.quorate.operations.plan.OperationPolicy;
+import io.quorate.operations.plan.ReplicaRanking;
 import io.quorate.operations.plan.SemiSyncRule;
 import io.quorate.operations.run.FakeServers;
 import io.quorate.policy.ClusterPolicy;
@@ -105,7 +106,9 @@ class SupervisorTest {
                 SemiSyncRule.EXACT,
                 d.closesWithSuper(),
                 d.mayNotLead(),
-                d.pseudoGtid());
+                d.pseudoGtid(),
+                ReplicaRanking.NONE,
+                anyPrimary -> true);
     }
 
     /** Too many that acknowledge are a failure. */

@@ -3,21 +3,17 @@ package io.quorate.app.command;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import io.quorate.app.process.ErrorText;
+import io.quorate.app.process.PeerHttpClient;
 import io.quorate.config.Configuration;
 import io.quorate.config.mapping.ToHttp;
-import io.quorate.http.server.Certificates;
 import io.quorate.settings.HttpSecurityKeys;
 import io.quorate.settings.ProcessKeys;
 import io.quorate.settings.RaftKeys;
 import java.io.IOException;
-import java.net.URI;
 import java.net.URLEncoder;
-import java.net.http.HttpClient;
-import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
-import java.util.Base64;
 import java.util.Optional;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
@@ -73,21 +69,11 @@ public final class AccessTokenCommand implements Callable<Integer> {
     }
 
     private HttpResponse<String> ask(Configuration c) throws IOException, InterruptedException {
-        HttpClient.Builder client = HttpClient.newBuilder().connectTimeout(LIMIT);
-        ToHttp.encryption(c).map(Certificates::forOtherNodes).ifPresent(client::sslContext);
-        URI uri = URI.create(base(c) + c.get(ProcessKeys.URL_PREFIX) + "/api/generate-access-token/"
-                + URLEncoder.encode(owner, StandardCharsets.UTF_8).replace("+", "%20") + "?reentrant=" + isReentrant);
-        HttpRequest.Builder request =
-                HttpRequest.newBuilder(uri).timeout(LIMIT).POST(HttpRequest.BodyPublishers.noBody());
-        if (!c.get(HttpSecurityKeys.HTTP_AUTH_USER).isEmpty()) {
-            String pair = c.get(HttpSecurityKeys.HTTP_AUTH_USER) + ":"
-                    + c.get(HttpSecurityKeys.HTTP_AUTH_PASSWORD).reveal();
-            request.header(
-                    "Authorization",
-                    "Basic " + Base64.getEncoder().encodeToString(pair.getBytes(StandardCharsets.UTF_8)));
-        }
+        String node = base(c);
+        String path = c.get(ProcessKeys.URL_PREFIX) + "/api/generate-access-token/"
+                + URLEncoder.encode(owner, StandardCharsets.UTF_8).replace("+", "%20") + "?reentrant=" + isReentrant;
         try {
-            return client.build().send(request.build(), HttpResponse.BodyHandlers.ofString());
+            return new PeerHttpClient(c, LIMIT).send("POST", node, path, "");
         } catch (IOException e) {
             throw new IOException("the node at " + base(c) + " does not answer: " + ErrorText.of(e), e);
         }

@@ -2,7 +2,7 @@ package io.quorate.app.command;
 
 import io.quorate.app.kv.PeersFile;
 import io.quorate.app.node.Node;
-import io.quorate.concurrent.PeriodicWork;
+import io.quorate.concurrent.PeriodicTask;
 import io.quorate.log.GroupStatus;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -29,7 +29,7 @@ final class PeersFileUpdater implements Runnable {
 
     static void start(Node node, Path folder) {
         PeersFileUpdater keeper = new PeersFileUpdater(node, new PeersFile(folder));
-        var unused = PeriodicWork.named("peers-file")
+        var unused = PeriodicTask.onOwnThread("peers-file")
                 .scheduleWithFixedDelay(keeper, PAUSE.toMillis(), PAUSE.toMillis(), TimeUnit.MILLISECONDS);
     }
 

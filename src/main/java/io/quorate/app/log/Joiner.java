@@ -5,23 +5,16 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import io.quorate.app.process.ErrorText;
 import io.quorate.app.process.NodeMode;
-import io.quorate.concurrent.PeriodicWork;
+import io.quorate.app.process.PeerHttpClient;
+import io.quorate.concurrent.PeriodicTask;
 import io.quorate.config.Configuration;
-import io.quorate.config.mapping.ToHttp;
 import io.quorate.config.mapping.ToRaft;
-import io.quorate.http.server.Certificates;
 import io.quorate.log.Group;
 import io.quorate.raft.actor.RaftNodeSettings;
-import io.quorate.settings.HttpSecurityKeys;
 import io.quorate.settings.RaftKeys;
 import java.io.IOException;
-import java.net.URI;
-import java.net.http.HttpClient;
-import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
-import java.nio.charset.StandardCharsets;
 import java.time.Duration;
-import java.util.Base64;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -29,7 +22,6 @@ import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
-import javax.net.ssl.SSLContext;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -54,13 +46,9 @@ public final class Joiner implements Runnable {
     private final RaftNodeSettings self;
     private final Group group;
     private final NodeMode duties;
-    private final Optional<String> credentials;
-    private final HttpClient client;
+    private final PeerHttpClient client;
 
-    /** Of members that are named without one: all nodes of a group serve HTTP alike. */
-    private final String scheme;
-
-    private final ScheduledExecutorService rounds = PeriodicWork.named("joiner");
+    private final ScheduledExecutorService rounds = PeriodicTask.onOwnThread("joiner");
     private final Map<String, String> answers = new ConcurrentHashMap<>();
 
     /** Of the thread that asks. */
@@ -71,14 +59,7 @@ public final class Joiner implements Runnable {
         this.self = ToRaft.settings(c);
         this.group = group;
         this.duties = duties;
-        this.credentials = c.optionalText(HttpSecurityKeys.HTTP_AUTH_USER)
-                .map(user ->
-                        user + ":" + c.get(HttpSecurityKeys.HTTP_AUTH_PASSWORD).reveal());
-        Optional<SSLContext> tls = ToHttp.encryption(c).map(Certificates::forOtherNodes);
-        this.scheme = tls.isPresent() ? "https://" : "http://";
-        HttpClient.Builder builder = HttpClient.newBuilder().connectTimeout(Duration.ofSeconds(5));
-        tls.ifPresent(builder::sslContext);
-        this.client = builder.build();
+        this.client = new PeerHttpClient(c, PATIENCE);
     }
 
     /** Starts asking, if there is anybody to ask. */
@@ -131,9 +112,10 @@ public final class Joiner implements Runnable {
     }
 
     private boolean ask(String member) throws InterruptedException {
-        String base = member.contains("://") ? member : scheme + member;
+        boolean isPlain = duties == NodeMode.KEYS_ONLY;
+        String path = isPlain ? "/hraftd/raft/join" : "/api/v2/raft/members";
         try {
-            HttpResponse<String> answer = client.send(request(base), HttpResponse.BodyHandlers.ofString());
+            HttpResponse<String> answer = client.send("POST", member, path, JSON.writeValueAsString(body(isPlain)));
             boolean isTaken = answer.statusCode() == 200 && !answer.body().contains("\"ok\":false");
             String said = isTaken ? "agreed" : "refused: " + shortened(reason(answer.body()));
             answers.put(member, said);
@@ -161,18 +143,6 @@ public final class Joiner implements Runnable {
     private static String shortened(String body) {
         String line = body.strip().replaceAll("\\s+", " ");
         return line.length() <= LONGEST_ANSWER ? line : line.substring(0, LONGEST_ANSWER) + "…";
-    }
-
-    private HttpRequest request(String base) throws JsonProcessingException {
-        boolean isPlain = duties == NodeMode.KEYS_ONLY;
-        HttpRequest.Builder request = HttpRequest.newBuilder(
-                        URI.create(base + (isPlain ? "/hraftd/raft/join" : "/api/v2/raft/members")))
-                .timeout(PATIENCE)
-                .header("Content-Type", "application/json")
-                .POST(HttpRequest.BodyPublishers.ofString(JSON.writeValueAsString(body(isPlain))));
-        credentials.ifPresent(text -> request.header(
-                "Authorization", "Basic " + Base64.getEncoder().encodeToString(text.getBytes(StandardCharsets.UTF_8))));
-        return request.build();
     }
 
     private Map<String, String> body(boolean isPlain) {

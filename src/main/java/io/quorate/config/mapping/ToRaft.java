@@ -12,6 +12,7 @@ import io.quorate.settings.RaftKeys;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 
 /** This node's place in its group. */
@@ -53,7 +54,8 @@ public final class ToRaft {
                 tls(c),
                 Optional.empty(),
                 Optional.empty(),
-                true);
+                true,
+                Map.of());
     }
 
     /** {@code RaftDataDir}. */

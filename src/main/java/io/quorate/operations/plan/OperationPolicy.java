@@ -54,37 +54,14 @@ public record OperationPolicy(
             SemiSyncRule.ALL,
             false,
             key -> false,
-            PseudoGtid.NONE);
+            PseudoGtid.NONE,
+            ReplicaRanking.NONE,
+            anyPrimary -> true);
 
     public OperationPolicy {
         if (atOnce < 1) {
             throw new IllegalArgumentException("MaxConcurrentReplicaOperations must be at least 1, is " + atOnce);
         }
-    }
-
-    /** Without a ranking. */
-    public OperationPolicy(
-            ReplicationCompatibility compatibility,
-            Thresholds thresholds,
-            int atOnce,
-            Duration patience,
-            Duration alignment,
-            SemiSyncRule semiSync,
-            boolean closesWithSuper,
-            Predicate<InstanceKey> mayNotLead,
-            PseudoGtid pseudoGtid) {
-        this(
-                compatibility,
-                thresholds,
-                atOnce,
-                patience,
-                alignment,
-                semiSync,
-                closesWithSuper,
-                mayNotLead,
-                pseudoGtid,
-                ReplicaRanking.NONE,
-                primary -> true);
     }
 
     public static OperationPolicy of(Values values) {
@@ -106,7 +83,9 @@ public record OperationPolicy(
                         values.get(PseudoGtidKeys.SKIP_BINLOG_EVENTS_CONTAINING).stream()
                                 .filter(text -> !text.isEmpty())
                                 .toList(),
-                        values.get(PseudoGtidKeys.BINLOG_EVENTS_CHUNK_SIZE)));
+                        values.get(PseudoGtidKeys.BINLOG_EVENTS_CHUNK_SIZE)),
+                ReplicaRanking.NONE,
+                anyPrimary -> true);
     }
 
     private static MarkerRule markers(Values values) {
@@ -132,64 +111,36 @@ public record OperationPolicy(
     }
 
     public OperationPolicy rankingBy(ReplicaRanking newRanking) {
-        return new OperationPolicy(
-                compatibility,
-                thresholds,
-                atOnce,
-                patience,
-                alignment,
-                semiSync,
-                closesWithSuper,
-                mayNotLead,
-                pseudoGtid,
-                newRanking,
-                movesEvents);
+        return copy(semiSync, pseudoGtid, newRanking, movesEvents);
     }
 
     /** The same with another rule of who acknowledges commits. */
     public OperationPolicy with(SemiSyncRule rule) {
-        return new OperationPolicy(
-                compatibility,
-                thresholds,
-                atOnce,
-                patience,
-                alignment,
-                rule,
-                closesWithSuper,
-                mayNotLead,
-                pseudoGtid,
-                ranking,
-                movesEvents);
+        return copy(rule, pseudoGtid, ranking, movesEvents);
     }
 
     /** The same with markers to match logs by. */
     public OperationPolicy matchingBy(PseudoGtid rule) {
-        return new OperationPolicy(
-                compatibility,
-                thresholds,
-                atOnce,
-                patience,
-                alignment,
-                semiSync,
-                closesWithSuper,
-                mayNotLead,
-                rule,
-                ranking,
-                movesEvents);
+        return copy(semiSync, rule, ranking, movesEvents);
     }
 
     public OperationPolicy movingEvents(Predicate<InstanceKey> isWanted) {
+        return copy(semiSync, pseudoGtid, ranking, isWanted);
+    }
+
+    private OperationPolicy copy(
+            SemiSyncRule rule, PseudoGtid matching, ReplicaRanking order, Predicate<InstanceKey> events) {
         return new OperationPolicy(
                 compatibility,
                 thresholds,
                 atOnce,
                 patience,
                 alignment,
-                semiSync,
+                rule,
                 closesWithSuper,
                 mayNotLead,
-                pseudoGtid,
-                ranking,
-                isWanted);
+                matching,
+                order,
+                events);
     }
 }

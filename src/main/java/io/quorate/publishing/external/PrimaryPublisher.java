@@ -1,5 +1,6 @@
 package io.quorate.publishing.external;
 
+import io.quorate.concurrent.PeriodicTask;
 import io.quorate.config.Configuration;
 import io.quorate.config.mapping.ToKeyValueStores;
 import io.quorate.kv.Publication;
@@ -25,7 +26,6 @@ import java.util.HexFormat;
 import java.util.List;
 import java.util.TreeMap;
 import java.util.TreeSet;
-import java.util.concurrent.Executors;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
@@ -51,11 +51,7 @@ public final class PrimaryPublisher implements AutoCloseable {
     private final StoredPrimaries heads;
     private final Publisher publisher;
     private final PrimarySubmission submission;
-    private final ScheduledExecutorService timer = Executors.newSingleThreadScheduledExecutor(task -> {
-        Thread thread = new Thread(task, "kv-heads");
-        thread.setDaemon(true);
-        return thread;
-    });
+    private final ScheduledExecutorService timer = PeriodicTask.onOwnThread("kv-heads");
 
     private final List<ReplicatedLog.Subscription> subscriptions = new ArrayList<>();
 

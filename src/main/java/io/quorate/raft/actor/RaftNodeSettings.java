@@ -63,7 +63,7 @@ public record RaftNodeSettings(
      * Mutual TLS 1.3 between nodes. The files are read again when they change.
      *
      * @param certificate PEM file: this node's certificate and what is between it and the authority's
-     * @param privateKey PEM file, PKCS #8, not encrypted
+     * @param privateKey PEM file
      * @param authority PEM file: certificates of those who may sign a peer's certificate
      */
     public record Tls(Path certificate, Path privateKey, Path authority) {}
@@ -84,52 +84,6 @@ public record RaftNodeSettings(
         if (nodes.stream().map(Peer::id).distinct().count() != nodes.size()) {
             throw new IllegalArgumentException("the list of nodes names one twice: " + nodes);
         }
-    }
-
-    /** Settings that advertise no capabilities. */
-    public RaftNodeSettings(
-            NodeId node,
-            String bindHost,
-            int bindPort,
-            String advertisedHost,
-            int advertisedPort,
-            Optional<String> dataCenter,
-            Optional<String> httpUri,
-            List<Peer> nodes,
-            boolean waitToJoin,
-            RaftSettings raft,
-            Duration proposalTimeout,
-            String group,
-            String journalPlugin,
-            String snapshotPlugin,
-            Optional<Path> dataFolder,
-            long snapshotBytesPerSecond,
-            Optional<Tls> tls,
-            Optional<String> version,
-            Optional<String> hostname,
-            boolean formCluster) {
-        this(
-                node,
-                bindHost,
-                bindPort,
-                advertisedHost,
-                advertisedPort,
-                dataCenter,
-                httpUri,
-                nodes,
-                waitToJoin,
-                raft,
-                proposalTimeout,
-                group,
-                journalPlugin,
-                snapshotPlugin,
-                dataFolder,
-                snapshotBytesPerSecond,
-                tls,
-                version,
-                hostname,
-                formCluster,
-                Map.of());
     }
 
     /** A node on the given address with the usual times; the id is the address. */
@@ -154,7 +108,8 @@ public record RaftNodeSettings(
                 Optional.empty(),
                 Optional.empty(),
                 Optional.empty(),
-                false);
+                false,
+                Map.of());
     }
 
     /** {@code host:port} at which the others reach this node. */
@@ -190,10 +145,6 @@ public record RaftNodeSettings(
         return changed(draft -> draft.waitToJoin = true);
     }
 
-    public RaftNodeSettings withNode(NodeId other) {
-        return changed(draft -> draft.node = other);
-    }
-
     public RaftNodeSettings withTls(Tls files) {
         return changed(draft -> draft.tls = Optional.of(files));
     }
@@ -227,7 +178,7 @@ public record RaftNodeSettings(
     /** A copy in which single settings can be replaced; those that nobody replaces stay in {@code from}. */
     private static final class Draft {
         private final RaftNodeSettings from;
-        private NodeId node;
+
         private boolean waitToJoin;
         private RaftSettings raft;
         private Optional<Path> dataFolder;
@@ -239,7 +190,7 @@ public record RaftNodeSettings(
 
         Draft(RaftNodeSettings from) {
             this.from = from;
-            this.node = from.node;
+
             this.waitToJoin = from.waitToJoin;
             this.raft = from.raft;
             this.dataFolder = from.dataFolder;
@@ -252,7 +203,7 @@ public record RaftNodeSettings(
 
         RaftNodeSettings settled() {
             return new RaftNodeSettings(
-                    node,
+                    from.node,
                     from.bindHost,
                     from.bindPort,
                     from.advertisedHost,

@@ -10,6 +10,7 @@ import io.quorate.model.RecoveryKind;
 import io.quorate.model.RecoveryRecord;
 import io.quorate.model.Topologies;
 import io.quorate.operations.plan.OperationPolicy;
+import io.quorate.operations.plan.ReplicaRanking;
 import io.quorate.operations.plan.SemiSyncRule;
 import io.quorate.recovery.plan.RecoveryPolicy;
 import java.time.Duration;
@@ -52,7 +53,9 @@ class AdjustingTest {
                 rule,
                 usual.closesWithSuper(),
                 usual.mayNotLead(),
-                usual.pseudoGtid());
+                usual.pseudoGtid(),
+                ReplicaRanking.NONE,
+                anyPrimary -> true);
         incident.policy = RecoveryPolicy.DEFAULT.with(new RecoveryPolicy.Others(true, false, moves));
         return incident;
     }

@@ -9,12 +9,17 @@ import java.io.DataOutputStream;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.time.Duration;
+import java.util.List;
 import java.util.Optional;
+import org.pcollections.AmortizedPQueue;
+import org.pcollections.HashTreePMap;
+import org.pcollections.PMap;
+import org.pcollections.PQueue;
 
 /**
  * Results by request id; the oldest are forgotten, by number and by age in log time, but never the newest few
  * thousand for their age: a leader whose clock is hours ahead would make all be forgotten at once. Immutable: a table given away for a
- * snapshot stays as it is. Remembering costs the same whatever the size, but for a rare reordering.
+ * snapshot stays as it is. Remembering takes logarithmic time.
  *
  * <p>A state machine asks {@link #result} before it applies a command with a request id, and calls {@link #remember}
  * afterwards (pitfall of commands sent twice: the check must be made where they are applied, on every node alike).
@@ -53,10 +58,10 @@ public final class Sessions {
 
     private final Limits limits;
     private final long bytes;
-    private final Trie<Bytes> results;
-    private final Queue<Remembered> byAge;
+    private final PMap<String, Bytes> results;
+    private final PQueue<Remembered> byAge;
 
-    private Sessions(Limits limits, long bytes, Trie<Bytes> results, Queue<Remembered> byAge) {
+    private Sessions(Limits limits, long bytes, PMap<String, Bytes> results, PQueue<Remembered> byAge) {
         this.limits = limits;
         this.bytes = bytes;
         this.results = results;
@@ -68,8 +73,8 @@ public final class Sessions {
         return new Sessions(
                 new Limits(VERSION, maxRequests, maxRequests / 2, maxAge.toMillis(), Long.MAX_VALUE),
                 0,
-                Trie.empty(),
-                Queue.empty());
+                HashTreePMap.empty(),
+                AmortizedPQueue.empty());
     }
 
     /**
@@ -82,7 +87,7 @@ public final class Sessions {
 
     /** What that request was answered; empty when it was never applied, or is forgotten. */
     public Optional<Bytes> result(RequestId request) {
-        return results.get(request.text());
+        return Optional.ofNullable(results.get(request.text()));
     }
 
     /**
@@ -91,20 +96,20 @@ public final class Sessions {
      * @param stampMillis log time of the entry; never lower than before
      */
     public Sessions remember(RequestId request, Bytes result, long stampMillis) {
-        if (results.get(request.text()).isPresent()) {
+        if (results.containsKey(request.text())) {
             return this;
         }
         Remembered added = new Remembered(request, result, stampMillis);
         long total = bytes + added.bytes();
-        Queue<Remembered> queue = byAge.add(added);
-        Trie<Bytes> table = results.with(request.text(), result);
+        PQueue<Remembered> queue = byAge.plus(added);
+        PMap<String, Bytes> table = results.plus(request.text(), result);
         while (queue.size() > limits.requests()
                 || total > limits.bytes()
                 || (queue.size() > limits.ageless()
-                        && queue.first().stampMillis() < stampMillis - limits.ageMillis())) {
-            total -= queue.first().bytes();
-            table = table.without(queue.first().request().text());
-            queue = queue.withoutFirst();
+                        && queue.element().stampMillis() < stampMillis - limits.ageMillis())) {
+            total -= queue.element().bytes();
+            table = table.minus(queue.element().request().text());
+            queue = queue.minus();
         }
         return new Sessions(limits, total, table, queue);
     }
@@ -119,7 +124,7 @@ public final class Sessions {
         try (DataOutputStream out = new DataOutputStream(buffer)) {
             out.writeByte(limits.version());
             out.writeInt(size());
-            for (Remembered one : byAge.toList()) {
+            for (Remembered one : byAge) {
                 out.writeUTF(one.request().text());
                 out.writeInt(one.result().size());
                 out.write(one.result().unsafeArray());
@@ -148,8 +153,8 @@ public final class Sessions {
                 throw new IllegalArgumentException("request table of version " + version + "; known is "
                         + EXTENDED_VERSION + ": upgrade this node");
             }
-            Sessions table =
-                    new Sessions(version == EXTENDED_VERSION ? EXTENDED : limits, 0, Trie.empty(), Queue.empty());
+            Sessions table = new Sessions(
+                    version == EXTENDED_VERSION ? EXTENDED : limits, 0, HashTreePMap.empty(), AmortizedPQueue.empty());
             for (int left = in.readInt(); left > 0; left--) {
                 RequestId request = new RequestId(in.readUTF());
                 byte[] result = new byte[in.readInt()];
@@ -159,8 +164,8 @@ public final class Sessions {
                 table = new Sessions(
                         table.limits,
                         table.bytes + one.bytes(),
-                        table.results.with(request.text(), one.result()),
-                        table.byAge.add(one));
+                        table.results.plus(request.text(), one.result()),
+                        table.byAge.plus(one));
             }
             return table;
         } catch (IOException | NegativeArraySizeException e) {
@@ -171,12 +176,12 @@ public final class Sessions {
 
     @Override
     public boolean equals(Object other) {
-        return other instanceof Sessions that && byAge.toList().equals(that.byAge.toList());
+        return other instanceof Sessions that && List.copyOf(byAge).equals(List.copyOf(that.byAge));
     }
 
     @Override
     public int hashCode() {
-        return byAge.toList().hashCode();
+        return List.copyOf(byAge).hashCode();
     }
 
     @Override

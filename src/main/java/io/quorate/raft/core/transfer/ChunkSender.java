@@ -67,11 +67,6 @@ public final class ChunkSender {
         return done;
     }
 
-    /** All before this byte has arrived. */
-    public long acknowledgedBytes() {
-        return acknowledged;
-    }
-
     public long totalBytes() {
         return whole.size();
     }

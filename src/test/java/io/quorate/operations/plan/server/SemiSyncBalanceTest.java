@@ -61,7 +61,7 @@ class SemiSyncBalanceTest {
     }
 
     private static SemiSync primary(int clients, int waiting) {
-        return new SemiSync(true, true, true, Duration.ofHours(1), 1, true, clients, waiting, false, false, 0);
+        return new SemiSync(true, true, true, Duration.ofHours(1), 1, true, clients, waiting, false, false, 0, false);
     }
 
     @Test

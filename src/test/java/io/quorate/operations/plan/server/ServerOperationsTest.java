@@ -8,6 +8,7 @@ import io.quorate.operations.plan.Operation;
 import io.quorate.operations.plan.OperationPolicy;
 import io.quorate.operations.plan.Planned;
 import io.quorate.operations.plan.RefusalCode;
+import io.quorate.operations.plan.ReplicaRanking;
 import io.quorate.operations.plan.SemiSyncRule;
 import io.quorate.operations.plan.Situation;
 import io.quorate.operations.plan.Step.SetSemiSync.Side;
@@ -70,7 +71,9 @@ class ServerOperationsTest {
                 rule,
                 withSuper,
                 key -> false,
-                usual.pseudoGtid());
+                usual.pseudoGtid(),
+                ReplicaRanking.NONE,
+                anyPrimary -> true);
     }
 
     @Test

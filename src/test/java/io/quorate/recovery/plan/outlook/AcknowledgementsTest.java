@@ -15,11 +15,11 @@ class AcknowledgementsTest {
     private static final Duration HOUR = Duration.ofHours(1);
 
     private static SemiSync primary(Duration timeout, boolean waitsAlone) {
-        return new SemiSync(true, true, true, timeout, 1, waitsAlone, 2, 0, false, false, 0);
+        return new SemiSync(true, true, true, timeout, 1, waitsAlone, 2, 0, false, false, 0, false);
     }
 
     private static SemiSync replica(Duration timeout, boolean waitsAlone) {
-        return new SemiSync(true, false, false, timeout, 1, waitsAlone, 0, 0, true, true, 0);
+        return new SemiSync(true, false, false, timeout, 1, waitsAlone, 0, 0, true, true, 0, false);
     }
 
     private static Acknowledgements acknowledgements(SemiSync primary, SemiSync replica) {

@@ -12,6 +12,7 @@ import io.quorate.model.Topologies;
 import io.quorate.model.UserPattern;
 import io.quorate.operations.plan.OperationPolicy;
 import io.quorate.operations.plan.Plan;
+import io.quorate.operations.plan.ReplicaRanking;
 import io.quorate.operations.plan.SemiSyncRule;
 import io.quorate.operations.plan.Situation;
 import io.quorate.recovery.plan.CandidateVerdict;
@@ -182,7 +183,9 @@ class RecoveryScenarioTest {
                 semiSync(scenario),
                 usual.closesWithSuper(),
                 mayNotLead,
-                usual.pseudoGtid());
+                usual.pseudoGtid(),
+                ReplicaRanking.NONE,
+                anyPrimary -> true);
     }
 
     private static SemiSyncRule semiSync(Scenario scenario) {

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.model.Topologies;
 import io.quorate.operations.plan.OperationPolicy;
+import io.quorate.operations.plan.ReplicaRanking;
 import io.quorate.recovery.plan.RecoveryPolicy;
 import java.time.Duration;
 import java.util.List;
@@ -79,7 +80,9 @@ class IntermediatePlannerTest {
                 OperationPolicy.DEFAULTS.semiSync(),
                 false,
                 key -> key.host().equals("db3"),
-                OperationPolicy.DEFAULTS.pseudoGtid());
+                OperationPolicy.DEFAULTS.pseudoGtid(),
+                ReplicaRanking.NONE,
+                anyPrimary -> true);
         assertThat(Tour.of(new IntermediatePlanner(), "db2", """
                 db1 primary
                 + db2 refused

@@ -1,24 +1,17 @@
-package io.quorate.config;
+package io.quorate.text;
 
-import io.quorate.settings.Catalogue;
-import io.quorate.settings.Key;
 import java.util.Collection;
 import java.util.Comparator;
 import java.util.Locale;
 import java.util.Optional;
 
 /** Finds the word that was probably meant. Distance: letters added, lost, replaced, or swapped with the next. */
-final class Suggestion {
+public final class Suggestion {
 
     private Suggestion() {}
 
-    /** The known key nearest to this name; empty if none is near. */
-    static Optional<String> forKey(String name) {
-        return nearest(name, Catalogue.keys().stream().map(Key::name).toList(), Math.max(2, name.length() / 4));
-    }
-
     /** The candidate nearest to the word, at most so far away; ties go to the first. */
-    static Optional<String> nearest(String word, Collection<String> candidates, int farthest) {
+    public static Optional<String> nearest(String word, Collection<String> candidates, int farthest) {
         String lower = word.toLowerCase(Locale.ROOT);
         return candidates.stream()
                 .filter(candidate -> distance(lower, candidate.toLowerCase(Locale.ROOT)) <= farthest)
@@ -27,7 +20,7 @@ final class Suggestion {
                 .min(Comparator.comparingInt(candidate -> distance(lower, candidate.toLowerCase(Locale.ROOT))));
     }
 
-    static int distance(String a, String b) {
+    public static int distance(String a, String b) {
         int[][] d = new int[a.length() + 1][b.length() + 1];
         for (int i = 0; i <= a.length(); i++) {
             for (int j = 0; j <= b.length(); j++) {

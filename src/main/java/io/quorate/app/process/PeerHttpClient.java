@@ -1,0 +1,46 @@
+package io.quorate.app.process;
+
+import io.quorate.client.Credentials;
+import io.quorate.config.Configuration;
+import io.quorate.config.mapping.ToHttp;
+import io.quorate.http.server.Certificates;
+import io.quorate.settings.HttpSecurityKeys;
+import java.io.IOException;
+import java.net.URI;
+import java.net.http.HttpClient;
+import java.net.http.HttpRequest;
+import java.net.http.HttpResponse;
+import java.time.Duration;
+import java.util.Optional;
+
+/** Sends requests to one node at a time, with the credentials and certificates of a node's configuration. */
+public final class PeerHttpClient {
+
+    private final HttpClient client;
+    private final Optional<Credentials> credentials;
+    private final String scheme;
+    private final Duration timeout;
+
+    public PeerHttpClient(Configuration c, Duration timeout) {
+        HttpClient.Builder builder = HttpClient.newBuilder().connectTimeout(Duration.ofSeconds(5));
+        ToHttp.encryption(c).map(Certificates::forOtherNodes).ifPresent(builder::sslContext);
+        this.client = builder.build();
+        this.credentials = c.optionalText(HttpSecurityKeys.HTTP_AUTH_USER)
+                .map(user -> Credentials.basic(
+                        user, c.get(HttpSecurityKeys.HTTP_AUTH_PASSWORD).reveal()));
+        this.scheme = c.get(HttpSecurityKeys.USE_SSL) ? "https://" : "http://";
+        this.timeout = timeout;
+    }
+
+    /** @param node a URL, or {@code host:port} for the configured scheme */
+    public HttpResponse<String> send(String method, String node, String path, String json)
+            throws IOException, InterruptedException {
+        URI uri = URI.create((node.contains("://") ? node : scheme + node) + path);
+        HttpRequest.Builder request = HttpRequest.newBuilder(uri)
+                .timeout(timeout)
+                .header("Content-Type", "application/json")
+                .method(method, HttpRequest.BodyPublishers.ofString(json));
+        credentials.ifPresent(known -> request.header(known.header(), known.value()));
+        return client.send(request.build(), HttpResponse.BodyHandlers.ofString());
+    }
+}
