@@ -40,8 +40,8 @@ final class AddressChecks {
             if (NodeAddress.ofEntry(node, 0).isEmpty()) {
                 checks.refuse(
                         RaftKeys.RAFT_NODES,
-                        "RaftNodes has \"" + node + "\"; expected host or host:port, with id@ in front where NodeId is"
-                                + " given");
+                        "RaftNodes has \"" + node
+                                + "\"; expected host or host:port, prefixed with id@ if NodeId is set");
             }
             requireUsable(RaftKeys.RAFT_NODES, NodeAddress.ofEntry(node, 0), c, checks);
         }
@@ -80,7 +80,7 @@ final class AddressChecks {
             checks.refuse(
                     RaftKeys.HTTP_ADVERTISE,
                     "HTTPAdvertise is \"" + c.get(RaftKeys.HTTP_ADVERTISE)
-                            + "\"; expected scheme, host and port and nothing behind, such as"
+                            + "\"; expected scheme://host:port without a path, such as"
                             + " \"http://node1.example.com:3000\"");
         }
     }
@@ -91,7 +91,7 @@ final class AddressChecks {
                 .ifPresent(address -> checks.refuse(
                         key,
                         key + " has the host \"" + address.host()
-                                + "\", by which nodes cannot connect; give its IP address, or a"
+                                + "\", which is not valid in a Raft address; give its IP address, or a"
                                 + " name of letters, digits, dots and hyphens whose last part begins with a letter"));
     }
 

@@ -42,7 +42,7 @@ public final class CheckConfig {
 
     private static String summary(LoadResult result) {
         String names = result.files().isEmpty()
-                ? "no configuration file found, defaults hold"
+                ? "no configuration file found, using defaults"
                 : result.files().stream().map(Path::toString).collect(Collectors.joining(", "));
         int errors = result.errors().size();
         int warnings = result.warnings().size();

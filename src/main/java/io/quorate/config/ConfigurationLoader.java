@@ -29,7 +29,7 @@ public final class ConfigurationLoader {
         return load(List.of(file));
     }
 
-    /** Reads the files in the usual places; with none of them there, the defaults hold. */
+    /** Reads the files in the usual places; with none of them there, the using defaults. */
     public LoadResult loadUsualFiles() {
         return load(usualFiles());
     }
@@ -89,7 +89,7 @@ public final class ConfigurationLoader {
         if (!keys.isEmpty()) {
             findings.warning(
                     Optional.empty(),
-                    "not implemented yet, so without effect: "
+                    "ignored because they are not implemented: "
                             + keys.stream().map(Key::name).collect(Collectors.joining(", ")));
         }
     }

@@ -63,7 +63,7 @@ final class CredentialsFile {
             }
         }
         if (found.isEmpty()) {
-            throw new Unusable("it has no user and no password in a section [client]");
+            throw new Unusable("no user or password in section [client]");
         }
         return new Credentials(
                 Optional.ofNullable(found.get("user")),
@@ -79,7 +79,7 @@ final class CredentialsFile {
             return;
         }
         if (equals < 0) {
-            throw new Unusable("line " + number + ": " + name + " is followed by no =");
+            throw new Unusable("line " + number + ": " + name + " has no value; expected = after it");
         }
         String value = line.substring(equals + 1).strip();
         if (value.startsWith(";") || value.startsWith("#")) {
@@ -97,7 +97,7 @@ final class CredentialsFile {
         String withoutComment = value.replaceFirst("(^|\\s+)[#;].*", "");
         if (withoutComment.matches(".*[#;\"\\\\].*")) {
             throw new Unusable("line " + number + ": a " + name
-                    + " with one of # ; \" \\ in it must stand in double quotes, where \\\" and \\\\ stand for \" and"
+                    + " with one of # ; \" \\ in it must be in double quotes, where \\\" and \\\\ stand for \" and"
                     + " \\");
         }
         return withoutComment;

@@ -64,7 +64,7 @@ final class CredentialsStep {
     }
 
     private static String reason(Exception e) {
-        return e instanceof CredentialsFile.Unusable ? String.valueOf(e.getMessage()) : "this is no file name";
+        return e instanceof CredentialsFile.Unusable ? String.valueOf(e.getMessage()) : "invalid file name";
     }
 
     private Configuration apply(Configuration given, Key<String> key, Key<String> userKey, Key<Secret> passwordKey) {

@@ -16,7 +16,7 @@ public final class FileTrouble {
 
     /** Of a file that anything in the program could not use; the exceptions of the JDK often say its name alone. */
     public static String sentence(FileSystemException e) {
-        return "cannot use " + e.getFile() + ": " + (reason(e).equals(e.getFile()) ? "the system refuses" : reason(e));
+        return "cannot use " + e.getFile() + ": " + (reason(e).equals(e.getFile()) ? "file system error" : reason(e));
     }
 
     /** UTF-8, without the byte order mark that Windows editors add. */
@@ -36,7 +36,7 @@ public final class FileTrouble {
             return "it is not UTF-8 text";
         }
         if (e instanceof InvalidPathException) {
-            return "this is no file name";
+            return "invalid file name";
         }
         // The message of the file system names the path and the trouble, never the content.
         return String.valueOf(e.getMessage());

@@ -117,7 +117,7 @@ final class HookChecks {
             boolean known = PLACEHOLDERS.contains(word);
             if (known && key.equals(WITHOUT_PLACEHOLDERS)) {
                 where.warn(key + " has no placeholders, so {" + word
-                        + "} stays as it is; use $1 (promoted) and $2 (demoted)");
+                        + "} is not expanded; use $1 (promoted) and $2 (demoted)");
             }
             Optional<String> meant = known ? Optional.empty() : Suggestion.nearest(word, PLACEHOLDERS, NEAR);
             meant.ifPresent(near ->

@@ -94,7 +94,7 @@ final class HookReader {
                 return substituted("command", node.textValue(), Rule.SHELL).map(HookForm::text);
             }
             if (!node.isObject()) {
-                refuse("is neither a text nor an object");
+                refuse("must be a string or an object");
                 return Optional.empty();
             }
             boolean isCommand = node.has("command");
@@ -157,7 +157,7 @@ final class HookReader {
             Map<String, Secret> headers = new TreeMap<>(String.CASE_INSENSITIVE_ORDER);
             JsonNode given = node.path("headers");
             if (!given.isMissingNode() && !given.isObject()) {
-                refuse("has \"headers\" that are no object of texts");
+                refuse("has \"headers\" that are not an object of strings");
                 return headers;
             }
             for (Map.Entry<String, JsonNode> header : given.properties()) {
@@ -165,7 +165,7 @@ final class HookReader {
                         || OWN_HEADERS.contains(header.getKey().toLowerCase(Locale.ROOT))) {
                     refuse("has the header \"" + header.getKey() + "\", which cannot be set");
                 } else if (!header.getValue().isTextual()) {
-                    refuse("has the header \"" + header.getKey() + "\" without a text");
+                    refuse("has the header \"" + header.getKey() + "\" without a string value");
                 } else {
                     substituted("headers", header.getValue().textValue(), Rule.STRICT)
                             .filter(value -> isHeaderValue(header.getKey(), value))
@@ -178,8 +178,7 @@ final class HookReader {
         private boolean isHeaderValue(String name, String value) {
             boolean isPlain = value.chars().allMatch(c -> c == '\t' || (c >= ' ' && c != 127 && c <= 255));
             if (!isPlain) {
-                refuse("has the header \"" + name
-                        + "\" with a line end or another character in it that HTTP does not carry");
+                refuse("has the header \"" + name + "\" with a line break or another character that HTTP forbids");
             }
             return isPlain;
         }
@@ -195,7 +194,7 @@ final class HookReader {
             } catch (URISyntaxException e) {
                 // Said below.
             }
-            refuse("has a \"url\" that is no http:// or https:// address");
+            refuse("has a \"url\" that is not an http:// or https:// URL");
             return Optional.empty();
         }
 
@@ -205,7 +204,7 @@ final class HookReader {
                 return Optional.empty();
             }
             if (!given.isTextual() || given.textValue().isBlank()) {
-                refuse("has a \"" + field + "\" that is no text, or empty");
+                refuse("has a \"" + field + "\" that is empty or not a string");
                 return Optional.empty();
             }
             return substituted(field, given.textValue(), rule);

@@ -42,7 +42,7 @@ final class HookSetsReader {
             if (set.getValue().isObject() && !set.getKey().isBlank()) {
                 all.put(set.getKey(), set(set.getKey(), set.getValue()));
             } else {
-                refuse("\"" + set.getKey() + "\" is no named object of lists of hooks");
+                refuse("\"" + set.getKey() + "\" must have a name and be an object of hook lists");
             }
         }
         return isRefused ? Optional.empty() : Optional.of(Collections.unmodifiableMap(all));
@@ -54,7 +54,7 @@ final class HookSetsReader {
             String where = "in \"" + name + "\", " + list.getKey() + " ";
             Optional<HookPoint> point = HookPoint.ofKey(list.getKey());
             if (point.isEmpty()) {
-                refuse(where + "is no list of hooks"
+                refuse(where + "is not a known hook list"
                         + Suggestion.nearest(list.getKey(), LISTS, NEAR)
                                 .map(near -> "; did you mean " + near + "?")
                                 .orElse(""));

@@ -26,7 +26,7 @@ final class HttpChecks {
                 && c.get(HttpSecurityKeys.SSL_VALID_OUS).isEmpty()) {
             checks.warn(
                     HttpSecurityKeys.SSL_VALID_OUS,
-                    "SSLValidOUs is empty, so UseMutualTLS lets nobody pass; name the units allowed",
+                    "SSLValidOUs is empty, so UseMutualTLS rejects every client; list the allowed organizational units",
                     HttpSecurityKeys.USE_MUTUAL_TLS);
         }
         if (!c.get(ProcessKeys.LISTEN_SOCKET).isEmpty() && c.get(HttpSecurityKeys.USE_SSL)) {
@@ -37,7 +37,7 @@ final class HttpChecks {
                 && c.get(ProcessKeys.GRAPHITE_PATH).isEmpty()) {
             checks.refuse(
                     ProcessKeys.GRAPHITE_PATH,
-                    "GraphitePath is not set; GraphiteAddr needs the prefix of the figures, such as"
+                    "GraphitePath is not set; GraphiteAddr needs a prefix for metric names, such as"
                             + " \"quorate.{hostname}\"",
                     ProcessKeys.GRAPHITE_ADDR);
         }

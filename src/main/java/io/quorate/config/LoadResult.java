@@ -9,7 +9,7 @@ import java.util.Optional;
  *
  * @param configuration present if, and only if, no finding is an error
  * @param findings everything there is to say, by file and line
- * @param files the files read, in order; empty when there was none and the defaults hold
+ * @param files the files read, in order; empty when there was none and the using defaults
  */
 public record LoadResult(Optional<Configuration> configuration, List<Finding> findings, List<Path> files) {
 

@@ -64,7 +64,7 @@ final class Merge {
         byTarget.forEach(this::combine);
     }
 
-    /** When a file has the same key twice, the last one counts, as in the old programs. */
+    /** When a file has the same key twice, the last value is used, as in the old programs. */
     private List<SourceFile.Entry> lastOfEach(SourceFile file) {
         Map<String, SourceFile.Entry> last = new LinkedHashMap<>();
         for (SourceFile.Entry entry : file.entries()) {
@@ -78,7 +78,7 @@ final class Merge {
                 findings.warning(
                         Optional.of(earlier.place()),
                         name,
-                        name + " is given again at line " + entry.place().line() + "; the last one counts");
+                        name + " is given again at line " + entry.place().line() + "; the last value is used");
             }
         }
         return List.copyOf(last.values());
@@ -105,12 +105,12 @@ final class Merge {
         }
         Key<?> key = known.get();
         if (!key.name().equals(name) && !(key.status() instanceof Status.NoMeaning)) {
-            findings.warning(place, key.name(), name + " is read as " + key.name() + "; write it that way");
+            findings.warning(place, key.name(), name + " is read as " + key.name() + "; use that spelling");
         }
         if (key.status() instanceof Status.NoMeaning meaningless) {
             findings.note(place, key.name(), key.name() + " has no effect. " + meaningless.why());
         }
-        key.target().ifPresent(target -> findings.note(place, target, key.name() + " is an old name of " + target));
+        key.target().ifPresent(target -> findings.note(place, target, key.name() + " is an alias of " + target));
         return known;
     }
 

@@ -42,8 +42,8 @@ final class NodeChecks {
             Key<String> key = isBind ? RaftKeys.RAFT_BIND : RaftKeys.RAFT_ADVERTISE;
             checks.refuse(
                     RaftKeys.RAFT_ADVERTISE,
-                    key + " is \"" + c.get(key) + "\", to which nobody can connect; RaftAdvertise must name"
-                            + " the address at which the others reach this node",
+                    key + " is \"" + c.get(key) + "\", a wildcard address; RaftAdvertise must name"
+                            + " the address that other nodes connect to",
                     RaftKeys.RAFT_BIND);
         } else if (!nodes.isEmpty() && !nodes.contains(own)) {
             checks.warn(
@@ -105,8 +105,8 @@ final class NodeChecks {
         } else if (nodes.size() > 1 && nodes.size() % 2 == 0) {
             checks.warn(
                     RaftKeys.RAFT_NODES,
-                    "RaftNodes lists " + nodes.size() + " nodes; an odd number survives as many failures with one node"
-                            + " less");
+                    "RaftNodes lists " + nodes.size()
+                            + " nodes; an odd number tolerates as many failures with one node fewer");
         }
     }
 
@@ -128,7 +128,7 @@ final class NodeChecks {
             checks.refuse(
                     RaftKeys.LOG_MODE,
                     "LogMode is \"" + mode + "\" while RaftEnabled is " + c.get(RaftKeys.RAFT_ENABLED)
-                            + "; expected \"auto\", or one of the two changed",
+                            + "; expected \"auto\", or values that agree",
                     RaftKeys.RAFT_ENABLED);
         }
         if (mode.equals("shared")) {

@@ -168,7 +168,7 @@ final class Normalization {
             findings.warning(
                     c.place(key),
                     key.name(),
-                    key + " is " + given + " and counts as " + clamped + "; expected 5 to 64");
+                    key + " is " + given + " and is treated as " + clamped + "; expected 5 to 64");
         }
         Optional<String> agent = c.optionalText(PublishingKeys.CONSUL_ADDRESS);
         boolean spread = c.get(PublishingKeys.CONSUL_CROSS_DATA_CENTER_DISTRIBUTION);

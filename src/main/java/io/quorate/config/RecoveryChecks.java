@@ -20,7 +20,7 @@ final class RecoveryChecks {
             checks.refuse(
                     RecoveryKeys.DELAY_MASTER_PROMOTION_IF_SQL_THREAD_NOT_UP_TO_DATE,
                     "DelayMasterPromotionIfSQLThreadNotUpToDate and FailMasterPromotionIfSQLThreadNotUpToDate are both"
-                            + " true; wait or give up, not both",
+                            + " true; set only one",
                     RecoveryKeys.FAIL_MASTER_PROMOTION_IF_SQL_THREAD_NOT_UP_TO_DATE);
         }
         if (c.get(RecoveryKeys.FAIL_MASTER_PROMOTION_ON_LAG_MINUTES) > 0
@@ -28,15 +28,14 @@ final class RecoveryChecks {
             checks.refuse(
                     RecoveryKeys.FAIL_MASTER_PROMOTION_ON_LAG_MINUTES,
                     "FailMasterPromotionOnLagMinutes is " + c.get(RecoveryKeys.FAIL_MASTER_PROMOTION_ON_LAG_MINUTES)
-                            + " but ReplicationLagQuery is empty; a server whose source is dead cannot tell its lag"
-                            + " without such a query",
+                            + " but ReplicationLagQuery is empty; without it, a replica's lag is unknown once its source is dead",
                     ClassificationKeys.REPLICATION_LAG_QUERY);
         }
         if (c.get(RecoveryKeys.ENFORCE_EXACT_SEMI_SYNC_REPLICAS)
                 && c.get(RecoveryKeys.RECOVER_LOCKED_SEMI_SYNC_MASTER)) {
             checks.warn(
                     RecoveryKeys.RECOVER_LOCKED_SEMI_SYNC_MASTER,
-                    "RecoverLockedSemiSyncMaster has no effect beside EnforceExactSemiSyncReplicas, which includes it",
+                    "RecoverLockedSemiSyncMaster has no effect with EnforceExactSemiSyncReplicas, which includes it",
                     RecoveryKeys.ENFORCE_EXACT_SEMI_SYNC_REPLICAS);
         }
         if (c.get(HookKeys.PROCESSES_SHELL_COMMAND).isBlank()) {

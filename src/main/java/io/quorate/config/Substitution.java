@@ -43,7 +43,7 @@ final class Substitution {
         /** The error, fit to be shown when the text is a secret: a malformed substitution would quote it. */
         Optional<String> errorWithoutText() {
             return error.map(reason -> reason.startsWith("${")
-                    ? "the braces behind $ hold no variable; write $${ for a plain ${"
+                    ? "the braces after $ contain no variable name; write $${ for a plain ${"
                     : reason);
         }
 

@@ -25,24 +25,23 @@ record SyntaxError(int line, String message) {
     private static final int MARGIN = 60;
 
     private static final String VALUE_EXPECTED =
-            "a value is expected here: a text in double quotes, a number, true, false, [ or {";
+            "a value is expected here: a string in double quotes, a number, true, false, [ or {";
 
     /** Part of the parser's message → what to tell the user. The first that fits is used. */
     private static final List<Hint> HINTS = List.of(
             new Hint("end-of-input", "the file ends too early: a closing quote, ] or } is missing"),
-            new Hint("CTRL-CHAR", "a text must end on the line it begins on: its closing quote is missing"),
-            new Hint("character escape", "a backslash in a text is written twice, as in \"db\\\\.example\\\\.com\""),
-            new Hint("comma to separate Object", "a comma is missing before this, or a quote too many"),
+            new Hint("CTRL-CHAR", "a string cannot span lines: its closing quote is missing"),
+            new Hint("character escape", "a backslash in a string must be doubled, as in \"db\\\\.example\\\\.com\""),
+            new Hint("comma to separate Object", "a comma is missing before this, or there is an extra quote"),
             new Hint("comma to separate Array", "a comma or a closing ] is missing before this"),
-            new Hint("expecting comma", "a comma is missing before this, or a quote too many"),
+            new Hint("expecting comma", "a comma is missing before this, or there is an extra quote"),
             new Hint("start field name", "a key is written in double quotes, and followed by a colon"),
             new Hint("colon to separate", "a colon is missing between the key and its value"),
-            new Hint("close marker", "this closing bracket does not fit the one that was opened"),
-            new Hint("zeroes", "a number does not begin with 0"),
+            new Hint("close marker", "this closing bracket does not match the opening bracket"),
+            new Hint("zeroes", "a number cannot have leading zeros"),
             new Hint(
-                    "Unrecognized token",
-                    "a text is written in double quotes; other values are true, false, null and numbers"),
-            new Hint("('''", "texts are written in double quotes, not in single ones"),
+                    "Unrecognized token", "strings need double quotes; other values are true, false, null and numbers"),
+            new Hint("('''", "strings need double quotes, not single quotes"),
             new Hint("('#'", "comments begin with // here, not with #"),
             new Hint("expected a value", VALUE_EXPECTED),
             new Hint("expected a valid value", VALUE_EXPECTED));
@@ -62,7 +61,7 @@ record SyntaxError(int line, String message) {
                 .filter(hint -> parserMessage.contains(hint.sign()))
                 .map(Hint::advice)
                 .findFirst()
-                .orElse("this is not what JSON allows here");
+                .orElse("unexpected input");
     }
 
     private static Optional<String> excerpt(String text, int line, int column) {

@@ -16,9 +16,9 @@ final class TimeChecks {
             checks.refuse(
                     TopologyKeys.PROBE_TIMEOUT_SECONDS,
                     "ProbeTimeoutSeconds is " + c.get(TopologyKeys.PROBE_TIMEOUT_SECONDS)
-                            + ", which connecting alone may take (MySQLConnectTimeoutSeconds is "
+                            + ", which leaves no time after connecting (MySQLConnectTimeoutSeconds is "
                             + c.get(BackendKeys.MYSQL_CONNECT_TIMEOUT_SECONDS)
-                            + "); expected more, or 0 for a fitting value",
+                            + "); raise it, or set 0 to derive it",
                     BackendKeys.MYSQL_CONNECT_TIMEOUT_SECONDS);
         }
         if (c.get(DiscoveryKeys.DEAD_INSTANCE_POLL_SECONDS_MAX) < c.get(DiscoveryKeys.INSTANCE_POLL_SECONDS)) {
@@ -26,7 +26,7 @@ final class TimeChecks {
                     DiscoveryKeys.DEAD_INSTANCE_POLL_SECONDS_MAX,
                     "DeadInstancePollSecondsMax is " + c.get(DiscoveryKeys.DEAD_INSTANCE_POLL_SECONDS_MAX)
                             + ", less than InstancePollSeconds, " + c.get(DiscoveryKeys.INSTANCE_POLL_SECONDS)
-                            + "; expected at least as much",
+                            + "; raise it to at least that value",
                     DiscoveryKeys.INSTANCE_POLL_SECONDS);
         }
     }

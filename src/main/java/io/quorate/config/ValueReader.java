@@ -169,7 +169,7 @@ final class ValueReader {
                 findings.warning(
                         Optional.of(entry.place()),
                         key.name(),
-                        entry.name() + " is " + shown() + ", which is unknown and counts as \"" + meant
+                        entry.name() + " is " + shown() + ", which is unknown and is treated as \"" + meant
                                 + "\"; expected " + key.expectation());
                 return Optional.of(meant);
             }

@@ -190,7 +190,7 @@ public record Setting(
                 label,
                 description,
                 List.of(key),
-                "the name of a set of the configuration",
+                "the name of a configured set",
                 text -> Optional.of(Map.of()),
                 (policy, cluster) -> getter.apply(policy));
     }

@@ -33,7 +33,7 @@ public final class AgentKeys {
     public static final Key<Integer> STALE_SEED_FAIL_MINUTES =
             AREA.count("StaleSeedFailMinutes", 60).notYet().says("A seed without progress fails after this time.");
     public static final Key<Integer> SEED_ACCEPTABLE_BYTES_DIFF = AREA.integer("SeedAcceptableBytesDiff", 8192)
-            .noMeaning("Nothing ever read it.")
+            .noMeaning("orchestrator ignores it too.")
             .says("Size difference accepted after a seed.");
     public static final Key<Integer> SEED_WAIT_SECONDS_BEFORE_SEND = AREA.integer("SeedWaitSecondsBeforeSend", 2)
             .in(ChronoUnit.SECONDS)

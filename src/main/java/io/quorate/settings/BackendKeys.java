@@ -56,7 +56,7 @@ public final class BackendKeys {
     public static final Key<Boolean> MYSQL_ORCHESTRATOR_USE_MUTUAL_TLS = AREA.flag(
                     "MySQLOrchestratorUseMutualTLS", false)
             .restart()
-            .notYet("the connection to the own database is not encrypted on demand")
+            .notYet("TLS to the backend is not enforced")
             .says("Use TLS to the backend, with a client certificate if one is set.");
     public static final Key<String> MYSQL_ORCHESTRATOR_SSL_PRIVATE_KEY_FILE = AREA.text(
                     "MySQLOrchestratorSSLPrivateKeyFile")
@@ -92,7 +92,7 @@ public final class BackendKeys {
             .says("Maximum age of a connection to a monitored server; 0 = no limit.");
     public static final Key<Integer> INSTANCE_WRITE_BUFFER_SIZE = AREA.integer("InstanceWriteBufferSize", 100)
             .restart()
-            .noMeaning("What is seen of the servers is kept in memory;" + " there is no buffer of rows to be written.")
+            .noMeaning("Probe results are kept in memory.")
             .says("Batch size of instance writes.");
     public static final Key<Boolean> BUFFER_INSTANCE_WRITES = AREA.flag("BufferInstanceWrites", false)
             .noMeaning("See `InstanceWriteBufferSize`.")

@@ -27,7 +27,7 @@ public final class DiscoveryKeys {
             .says("How many probes may run at the same time.");
     public static final Key<Integer> DISCOVERY_QUEUE_CAPACITY = AREA.count("DiscoveryQueueCapacity", 100_000)
             .restart()
-            .noMeaning("Each server has its own rhythm; there is no common queue to be filled.")
+            .noMeaning("Each server has its own probe schedule; there is no queue.")
             .says("Capacity of the discovery queue.");
     public static final Key<Integer> DISCOVERY_QUEUE_MAX_STATISTICS_SIZE = AREA.integer(
                     "DiscoveryQueueMaxStatisticsSize", 120)
@@ -76,7 +76,7 @@ public final class DiscoveryKeys {
                     "DeadInstanceDiscoveryMaxConcurrency", 0)
             .from(Origin.PERCONA)
             .restart()
-            .noMeaning("Servers that do not answer never hold up the others.")
+            .noMeaning("Unreachable servers do not delay other probes.")
             .notYet()
             .says("Maximum concurrent probes of unreachable servers.");
     public static final Key<Boolean> DEAD_INSTANCE_DISCOVERY_LOGS_ENABLED = AREA.flag(

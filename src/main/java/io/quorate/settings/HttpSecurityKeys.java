@@ -58,7 +58,7 @@ public final class HttpSecurityKeys {
     public static final Key<Boolean> STATUS_OU_VERIFY =
             AREA.flag("StatusOUVerify", false).restart().says("Apply `SSLValidOUs` to the status check too.");
     public static final Key<String> OAUTH_CLIENT_ID = AREA.text("OAuthClientId")
-            .noMeaning("Sign-on by OAuth was never finished in the old programs.")
+            .noMeaning("orchestrator never completed OAuth support.")
             .says("Application id for OAuth.");
     public static final Key<Secret> OAUTH_CLIENT_SECRET =
             AREA.secret("OAuthClientSecret").noMeaning("See `OAuthClientId`.").says("Application secret for OAuth.");

@@ -67,18 +67,18 @@ public record Key<T>(
             case FLAG -> "true or false, without quotes";
             case INTEGER -> "a whole number " + range() + ", without quotes";
             case NUMBER -> "a number " + range() + ", without quotes";
-            case TEXT -> "a text in double quotes";
-            case SECRET -> "a text in double quotes (not shown)";
+            case TEXT -> "a string in double quotes";
+            case SECRET -> "a string in double quotes (not shown)";
             case WORD ->
                 "one of " + words.stream().map(word -> '"' + word + '"').collect(Collectors.joining(", "));
             case PATTERN -> "a regular expression in double quotes";
-            case TEXTS -> "a list of texts, such as [\"a\", \"b\"]";
+            case TEXTS -> "a list of strings, such as [\"a\", \"b\"]";
             case COMMANDS ->
                 "a list of shell commands, such as [\"echo {failureType}\"], or of objects with \"command\" or \"url\"";
             case PATTERNS -> "a list of regular expressions, such as [\"^test-\"]";
             case HOST_PATTERNS -> "a list of IP addresses or regular expressions on host:port, such as [\"^test-\"]";
             case CLUSTER_FILTERS -> "a list of cluster names, alias=NAME, alias~=EXPRESSION, expressions, or \"*\"";
-            case MAPPING -> "an object of texts, such as {\"a\": \"b\"}";
+            case MAPPING -> "an object of strings, such as {\"a\": \"b\"}";
             case HOOK_SETS ->
                 "an object of sets of hooks, such as {\"billing\": {\"PostFailoverProcesses\": [\"echo done\"]}}";
         };

@@ -63,7 +63,7 @@ public final class PublishingKeys {
             AREA.text("EtcdKeyFile").from(Origin.QUORATE).restart().says("Client private key for etcd (PEM).");
     public static final Key<String> PROXYSQL_ADMIN_ADDRESS = AREA.text("ProxySQLAdminAddress")
             .from(Origin.PROXYSQL)
-            .notYet("ProxySQL is not told of a new primary")
+            .notYet("ProxySQL is not updated after a failover")
             .says("Host of the ProxySQL administration interface; empty = none.");
     public static final Key<Integer> PROXYSQL_ADMIN_PORT =
             AREA.port("ProxySQLAdminPort", 6032).from(Origin.PROXYSQL).notYet().says("ProxySQL admin port.");

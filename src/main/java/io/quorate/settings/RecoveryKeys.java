@@ -9,7 +9,7 @@ public final class RecoveryKeys {
 
     public static final Key<Boolean> REDUCE_REPLICATION_ANALYSIS_COUNT = AREA.flag(
                     "ReduceReplicationAnalysisCount", true)
-            .noMeaning("All servers are analyzed; it costs next to nothing.")
+            .noMeaning("All servers are always analyzed.")
             .says("Analyze only servers that could have a problem.");
     public static final Key<Integer> FAILURE_DETECTION_PERIOD_BLOCK_MINUTES = AREA.integer(
                     "FailureDetectionPeriodBlockMinutes", 60)
@@ -155,8 +155,7 @@ public final class RecoveryKeys {
             .says("How long a promotion rule registered through the API is valid.");
     public static final Key<Boolean> EXPECT_FAILURE_ANALYSIS_CONCENSUS = AREA.flag(
                     "ExpectFailureAnalysisConcensus", true)
-            .noMeaning("It never had an effect, and `true` stands in most old files; `FailureAgreement` is the"
-                    + " key that counts.")
+            .noMeaning("orchestrator ignores it too; use `FailureAgreement`.")
             .says("Act only on failures that a quorum of nodes sees.");
     public static final Key<Boolean> ENFORCE_EXACT_SEMI_SYNC_REPLICAS = AREA.flag("EnforceExactSemiSyncReplicas", false)
             .says("Keep exactly as many semi-sync replicas as the primary waits for, by priority.");

@@ -40,7 +40,7 @@ final class RetiredKeys {
         AREA.flag("StatusSimpleHealth", true).noMeaning(DROPPED).says("Short answers of the status check.");
         AREA.texts("EnableAdaptor", "testdb")
                 .from(Origin.HAM4DB)
-                .noMeaning("MySQL and MariaDB servers are always watched, others not.")
+                .noMeaning("Only MySQL and MariaDB are monitored.")
                 .says("Database types to monitor.");
         AREA.flag("AutoDiscover", false)
                 .from(Origin.HAM4DB)
@@ -74,8 +74,14 @@ final class RetiredKeys {
                 .from(Origin.HRAFTD)
                 .noMeaning("An option of `quorate kv`, not of a file.")
                 .says("Network interface whose address is this node's.");
-        AREA.text("hadv").from(Origin.HRAFTD).noMeaning("Nothing ever used it.").says("Advertised HTTP address.");
-        AREA.text("radv").from(Origin.HRAFTD).noMeaning("Nothing ever used it.").says("Advertised Raft address.");
+        AREA.text("hadv")
+                .from(Origin.HRAFTD)
+                .noMeaning("hraftd ignores it too.")
+                .says("Advertised HTTP address.");
+        AREA.text("radv")
+                .from(Origin.HRAFTD)
+                .noMeaning("hraftd ignores it too.")
+                .says("Advertised Raft address.");
     }
 
     private RetiredKeys() {}

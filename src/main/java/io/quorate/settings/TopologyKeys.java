@@ -110,7 +110,7 @@ public final class TopologyKeys {
     public static final Key<String> PROVIDER_TYPE = AREA.word("ProviderType", "mysql", "mysql", "postgresql")
             .from(Origin.PROXYSQL)
             .restart()
-            .notYet("servers are taken to be MySQL or MariaDB")
+            .notYet("servers are treated as MySQL or MariaDB")
             .says("Type of the monitored servers.");
     public static final Key<String> POSTGRESQL_TOPOLOGY_USER = AREA.text("PostgreSQLTopologyUser")
             .from(Origin.PROXYSQL)

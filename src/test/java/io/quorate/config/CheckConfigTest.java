@@ -50,7 +50,7 @@ class CheckConfigTest {
     @Test
     void withoutAFileTheUsualOnesAreChecked() {
         assertThat(CheckConfig.run(List.of(), files.surroundings()).text())
-                .contains("no configuration file found, defaults hold");
+                .contains("no configuration file found, using defaults");
         files.write("conf/orchestrator.conf.json", "{\"Debug\": 1}");
         assertThat(CheckConfig.run(List.of(), files.surroundings()).exitCode()).isEqualTo(1);
     }

@@ -148,7 +148,7 @@ class ChecksTest {
         assertThat(files.warnings("{\"HostnameResolveMethod\": \"dns\"}"))
                 .singleElement()
                 .asString()
-                .contains("counts as \"default\"");
+                .contains("is treated as \"default\"");
     }
 
     @Test

@@ -117,7 +117,7 @@ class ConfigurationLoaderTest {
                 .isEqualTo("me");
         assertThat(files.warnings("{\"mysqltopologyuser\": \"me\"}"))
                 .containsExactly(
-                        "a.json:1: warning: mysqltopologyuser is read as MySQLTopologyUser; write it that way");
+                        "a.json:1: warning: mysqltopologyuser is read as MySQLTopologyUser; use that spelling");
     }
 
     @Test
@@ -127,7 +127,7 @@ class ConfigurationLoaderTest {
         assertThat(files.warnings(text))
                 .first()
                 .asString()
-                .isEqualTo("a.json:2: warning: ListenAddress is given again at line 3; the last one counts");
+                .isEqualTo("a.json:2: warning: ListenAddress is given again at line 3; the last value is used");
     }
 
     @Test
@@ -227,15 +227,14 @@ class ConfigurationLoaderTest {
     @Test
     void unimplementedKeysAreNamedInOneLineUnlessTheyHaveTheirDefault() {
         assertThat(files.warnings("{\"WebMessage\": \"hi\", \"GraphiteAddr\": \"g:1\", \"AuditPurgeDays\": 7}"))
-                .containsExactly("warning: not implemented yet, so without effect: GraphiteAddr, WebMessage");
+                .containsExactly("warning: ignored because they are not implemented: GraphiteAddr, WebMessage");
     }
 
     @Test
     void anUnimplementedProtectionIsSpelledOut() {
         assertThat(files.warnings("{\"MySQLOrchestratorUseMutualTLS\": true}"))
                 .contains(
-                        "a.json:1: warning: MySQLOrchestratorUseMutualTLS is not implemented yet: the connection to the"
-                                + " own database is not encrypted on demand");
+                        "a.json:1: warning: MySQLOrchestratorUseMutualTLS is not implemented yet: TLS to the backend is not enforced");
     }
 
     @Test

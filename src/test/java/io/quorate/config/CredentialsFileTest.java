@@ -81,15 +81,15 @@ class CredentialsFileTest {
     @Test
     void valuesThatReadersDisagreeAboutMustBeQuoted() {
         assertThat(error("[client]\npassword=a#b"))
-                .contains("line 2: a password with one of # ; \" \\ in it must stand in");
+                .contains("line 2: a password with one of # ; \" \\ in it must be in");
         assertThat(error("[client]\npassword=a\\b")).contains("double quotes");
         assertThat(error("[client]\npassword=\"ab")).contains("closing quote of password is missing");
-        assertThat(error("[client]\npassword")).contains("followed by no =");
+        assertThat(error("[client]\npassword")).contains("has no value");
     }
 
     @Test
     void aFileWithoutCredentialsIsAnErrorAndSoIsNone() {
-        assertThat(error("[mysqld]\nuser=x\n")).contains("no user and no password in a section [client]");
+        assertThat(error("[mysqld]\nuser=x\n")).contains("no user or password in section [client]");
         assertThat(files.errors("{\"MySQLTopologyCredentialsConfigFile\": \"/no/such\"}"))
                 .containsExactly(
                         "a.json:1: error: MySQLTopologyCredentialsConfigFile: the file /no/such cannot be used: it"

@@ -66,15 +66,15 @@ class HookReaderTest {
             {"command": "x", "attempts": 1.5}                 | expected a whole number
             {"command": "x", "async": 1}                      | expected true or false
             {"command": "x", "headers": {}}                   | unknown field "headers"
-            {"command": ""}                                   | is no text, or empty
-            {"url": "ftp://h/"}                               | no http:// or https:// address
+            {"command": ""}                                   | is empty or not a string
+            {"url": "ftp://h/"}                               | not an http:// or https:// URL
             {"url": "https://h/", "headers": {"Host": "x"}}   | cannot be set
             {"url": "https://h/", "headers": {"A b": "x"}}    | cannot be set
-            {"url": "https://h/", "headers": {"A": 1}}        | without a text
-            {"url": "https://h/", "headers": {"A": "x–1"}}    | that HTTP does not carry
+            {"url": "https://h/", "headers": {"A": 1}}        | without a string value
+            {"url": "https://h/", "headers": {"A": "x–1"}}    | that HTTP forbids
             {"url": "https://h/", "headers": {"A": "${NO}"}}  | NO is not set
             {"url": "https://h/", "caFile": "/nowhere/ca"}    | cannot be read
-            17                                                | is neither a text nor an object
+            17                                                | must be a string or an object
             """)
     void whatCannotBeMeantIsRefused(String hook, String complaint) {
         assertThat(files.errors("{\"PostFailoverProcesses\": [\"true\", " + hook + "]}"))

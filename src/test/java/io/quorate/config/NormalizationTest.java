@@ -102,7 +102,7 @@ class NormalizationTest {
                         .get(PublishingKeys.CONSUL_MAX_KVS_PER_TRANSACTION))
                 .isEqualTo(64);
         assertThat(files.warnings("{\"ConsulMaxKVsPerTransaction\": 99}"))
-                .anyMatch(line -> line.contains("counts as 64"));
+                .anyMatch(line -> line.contains("is treated as 64"));
     }
 
     @Test

@@ -22,7 +22,7 @@ class SyntaxErrorTest {
     void showsTheSpotAndSaysWhatToDo() {
         assertThat(error("{\n  \"ListenAddress\": \":3000\"\n  \"Debug\": true\n}"))
                 .isEqualTo("""
-                        a.json:3: error: not valid JSON at column 3: a comma is missing before this, or a quote too many
+                        a.json:3: error: not valid JSON at column 3: a comma is missing before this, or there is an extra quote
                               "Debug": true
                               ^""");
     }
@@ -37,12 +37,12 @@ class SyntaxErrorTest {
         assertThat(error("{\"Debug\" true}")).contains("colon is missing");
         assertThat(error("{\"Debug\": yes}")).contains("true, false, null");
         assertThat(error("{\"Debug\": True}")).contains("true, false, null");
-        assertThat(error("{\"WebMessage\": 'a'}")).contains("not in single ones");
+        assertThat(error("{\"WebMessage\": 'a'}")).contains("not single quotes");
         assertThat(error("# head\n{}")).contains("comments begin with //");
         assertThat(error("{\"DiscoverySeeds\": [\"a\" \"b\"]}")).contains("comma or a closing ]");
-        assertThat(error("{\"DiscoverySeeds\": [\"a\"}")).contains("does not fit");
+        assertThat(error("{\"DiscoverySeeds\": [\"a\"}")).contains("does not match");
         assertThat(error("{\"Debug\": }")).contains("a value is expected");
-        assertThat(error("{\"InstancePollSeconds\": 05}")).contains("does not begin with 0");
+        assertThat(error("{\"InstancePollSeconds\": 05}")).contains("cannot have leading zeros");
     }
 
     @Test

@@ -136,6 +136,6 @@ public final class ToRaft {
 
     private static NodeAddress address(String text, Configuration c) {
         return NodeAddress.parse(text, c.get(RaftKeys.DEFAULT_RAFT_PORT))
-                .orElseThrow(() -> new IllegalArgumentException("\"" + text + "\" is no address of a node"));
+                .orElseThrow(() -> new IllegalArgumentException("\"" + text + "\" is not a valid Raft address"));
     }
 }
