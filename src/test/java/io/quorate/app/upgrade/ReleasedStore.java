@@ -1,0 +1,110 @@
+package io.quorate.app.upgrade;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.fasterxml.jackson.databind.ObjectMapper;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.quorate.sandbox.SandboxServer;
+import io.quorate.sandbox.ServerDistribution;
+import io.quorate.sandbox.ServerSpec;
+import io.quorate.sandbox.TestServers;
+import java.io.IOException;
+import java.net.InetSocketAddress;
+import java.net.URI;
+import java.net.http.HttpClient;
+import java.net.http.HttpRequest;
+import java.net.http.HttpResponse;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.Locale;
+import java.util.Optional;
+
+/** An archive with a node's data directory, a dump of its MySQL schema if it has one, and its state at shutdown. */
+enum ReleasedStore {
+    SINGLE_SQLITE,
+    SINGLE_MYSQL,
+    RAFT_SQLITE,
+    RAFT_MYSQL;
+
+    static final String STATE = "state.cbor";
+    static final String DUMP = "mysql.sql";
+    private static final HttpClient HTTP =
+            HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).build();
+
+    boolean isRaft() {
+        return this == RAFT_SQLITE || this == RAFT_MYSQL;
+    }
+
+    boolean isMysql() {
+        return this == SINGLE_MYSQL || this == RAFT_MYSQL;
+    }
+
+    /** The Raft membership in the archive names this port. */
+    int raftPort() {
+        return isMysql() ? 15870 : 28151;
+    }
+
+    String schema() {
+        return name().toLowerCase(Locale.ROOT);
+    }
+
+    Path archive() {
+        return Path.of("src/test/resources/released/stores", schema() + ".zip");
+    }
+
+    static SandboxServer startBackend() {
+        return TestServers.sandbox(ServerDistribution.MYSQL_8_0)
+                .start(ServerSpec.of(ServerDistribution.MYSQL_8_0)
+                        .with("innodb-flush-log-at-trx-commit=1", "sync-binlog=1"));
+    }
+
+    /** Writes the configuration of a node whose data is in {@code folder/data}. */
+    Path configure(Path folder, Optional<SandboxServer> mysql) throws IOException {
+        String address = "127.0.0.1:" + raftPort();
+        ObjectNode keys = new ObjectMapper()
+                .createObjectNode()
+                .put("ListenAddress", "127.0.0.1:0")
+                .put("BackendDB", isMysql() ? "mysql" : "sqlite")
+                .put("SQLite3DataFile", folder.resolve("data/quorate.db").toString())
+                .put("MySQLTopologyUser", "quorate")
+                .put("MySQLTopologyPassword", "quorate")
+                .put("MySQLHostnameResolveMethod", "none")
+                .put("DiscoverByShowSlaveHosts", true)
+                .put("InstancePollSeconds", 1);
+        if (isRaft()) {
+            keys.put("RaftEnabled", true)
+                    .put("NodeId", "n1")
+                    .put("RaftBind", address)
+                    .put("RaftDataDir", folder.resolve("data").toString())
+                    .put("RaftKeepEntries", 0);
+        }
+        if (isMysql()) {
+            SandboxServer backend = mysql.orElseThrow();
+            keys.put("MySQLOrchestratorHost", "127.0.0.1")
+                    .put("MySQLOrchestratorPort", backend.port())
+                    .put("MySQLOrchestratorDatabase", schema())
+                    .put("MySQLOrchestratorUser", schema())
+                    .put("MySQLOrchestratorPassword", "secret");
+            backend.execute(
+                    "CREATE DATABASE " + schema(),
+                    "CREATE USER " + schema() + " IDENTIFIED BY 'secret'",
+                    "GRANT ALL ON " + schema() + ".* TO " + schema());
+        }
+        Files.createDirectories(folder.resolve("data"));
+        return Files.writeString(folder.resolve("quorate.json"), keys.toString());
+    }
+
+    /** Returns the body of a successful response. */
+    static String send(InetSocketAddress node, String method, String path, String body)
+            throws IOException, InterruptedException {
+        HttpRequest request = HttpRequest.newBuilder(URI.create("http://127.0.0.1:" + node.getPort() + path))
+                .header("Content-Type", "application/json")
+                .timeout(Duration.ofSeconds(60))
+                .method(method, HttpRequest.BodyPublishers.ofString(body))
+                .build();
+        HttpResponse<String> response = HTTP.send(request, HttpResponse.BodyHandlers.ofString());
+        assertThat(response.statusCode()).as("%s: %s", path, response.body()).isBetween(200, 299);
+        return response.body();
+    }
+}

@@ -1,0 +1,26 @@
+package io.quorate.app.upgrade;
+
+import io.quorate.sandbox.SandboxServer;
+import java.nio.file.Path;
+import java.util.Optional;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
+
+/** {@link ReleasedStoresTest} for the MySQL backend. */
+class ReleasedStoresIT {
+
+    private static final SandboxServer BACKEND = ReleasedStore.startBackend();
+
+    @AfterAll
+    static void stopBackend() {
+        BACKEND.close();
+    }
+
+    @ParameterizedTest
+    @EnumSource(names = {"SINGLE_MYSQL", "RAFT_MYSQL"})
+    void opensWholeAndKeepsNewWrites(ReleasedStore store, @TempDir Path folder) throws Exception {
+        ReleasedStoresTest.check(store, folder, Optional.of(BACKEND));
+    }
+}

@@ -1,0 +1,92 @@
+package io.quorate.app.upgrade;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import com.fasterxml.jackson.dataformat.cbor.databind.CBORMapper;
+import io.quorate.app.node.Node;
+import io.quorate.app.process.NodeMode;
+import io.quorate.config.Configuration;
+import io.quorate.config.ConfigurationLoader;
+import io.quorate.config.Surroundings;
+import io.quorate.sandbox.SandboxServer;
+import io.quorate.statemachine.StateCodec;
+import java.io.IOException;
+import java.net.ServerSocket;
+import java.nio.file.FileSystem;
+import java.nio.file.FileSystems;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
+
+/** Each store holds a snapshot and later entries. The node serves only keys, so it neither probes nor expires anything. */
+class ReleasedStoresTest {
+
+    private static final CBORMapper CBOR = new CBORMapper();
+
+    @ParameterizedTest
+    @EnumSource(names = {"SINGLE_SQLITE", "RAFT_SQLITE"})
+    void opensWholeAndKeepsNewWrites(ReleasedStore store, @TempDir Path folder) throws Exception {
+        check(store, folder, Optional.empty());
+    }
+
+    static void check(ReleasedStore store, Path folder, Optional<SandboxServer> backend) throws Exception {
+        if (store.isRaft()) {
+            await().atMost(Duration.ofMinutes(2))
+                    .ignoreExceptions()
+                    .untilAsserted(() -> new ServerSocket(store.raftPort()).close());
+        }
+        // The audit record of the new write would change the state at an unknown time.
+        Path noAudit = Files.writeString(folder.resolve("no-audit.json"), "{\"AuditToBackendDB\": false}");
+        Configuration configuration = new ConfigurationLoader(Surroundings.ofProcess())
+                .load(List.of(store.configure(folder, backend), noAudit))
+                .configuration()
+                .orElseThrow();
+        JsonNode released = restore(store, folder.resolve("data"), backend);
+        assertThat(released.at("/recoveries/recoveries")).isNotEmpty();
+        JsonNode written;
+        try (Node node = Node.start(configuration, NodeMode.KEYS_ONLY)) {
+            awaitState(node, released);
+            await().atMost(Duration.ofMinutes(1))
+                    .untilAsserted(
+                            () -> ReleasedStore.send(node.awaitAddress(), "POST", "/hraftd/key", "{\"new\": \"1\"}"));
+            written = stateOf(node);
+        }
+        try (Node node = Node.start(configuration, NodeMode.KEYS_ONLY)) {
+            awaitState(node, written);
+            assertThat(node.readModel().state().keyValues().get("new")).contains("1");
+        }
+    }
+
+    private static JsonNode restore(ReleasedStore store, Path data, Optional<SandboxServer> backend)
+            throws IOException {
+        try (FileSystem zip = FileSystems.newFileSystem(store.archive())) {
+            for (Path entry : StoreRecorder.list(zip.getPath("/"))) {
+                Files.copy(entry, data.resolve(entry.getFileName().toString()));
+            }
+        }
+        if (store.isMysql()) {
+            backend.orElseThrow()
+                    .execute(
+                            Files.readAllLines(data.resolve(ReleasedStore.DUMP)).toArray(String[]::new));
+        }
+        return CBOR.readTree(data.resolve(ReleasedStore.STATE).toFile());
+    }
+
+    private static void awaitState(Node node, JsonNode expected) {
+        await().atMost(Duration.ofSeconds(30))
+                .untilAsserted(() -> assertThat(stateOf(node)).isEqualTo(expected));
+    }
+
+    /** Without the format, which a node raises on its own. */
+    private static JsonNode stateOf(Node node) throws IOException {
+        return ((ObjectNode) CBOR.readTree(StateCodec.encode(node.readModel().state()))).without("activatedFormat");
+    }
+}

@@ -1,0 +1,197 @@
+package io.quorate.app.upgrade;
+
+import static org.awaitility.Awaitility.await;
+
+import io.quorate.sandbox.SandboxServer;
+import io.quorate.sandbox.SandboxTopology;
+import io.quorate.sandbox.ServerDistribution;
+import io.quorate.sandbox.TestServers;
+import java.io.IOException;
+import java.net.InetSocketAddress;
+import java.net.URL;
+import java.net.URLClassLoader;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.FileSystem;
+import java.nio.file.FileSystems;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.sql.Connection;
+import java.sql.ResultSet;
+import java.sql.SQLException;
+import java.sql.Statement;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HexFormat;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/**
+ * Records each missing {@link ReleasedStore}. Runs the released jars, whose {@code target} directory is the argument,
+ * through metadata changes, a failover, a snapshot and further changes.
+ */
+public final class StoreRecorder {
+
+    private final ClassLoader release;
+    private final SandboxServer backend = ReleasedStore.startBackend();
+
+    private StoreRecorder(ClassLoader release) {
+        this.release = release;
+    }
+
+    public static void main(String[] arguments) throws Exception {
+        List<URL> jars = new ArrayList<>(
+                List.of(Path.of(arguments[0], "quorate.jar").toUri().toURL()));
+        for (Path library : list(Path.of(arguments[0], "lib"))) {
+            jars.add(library.toUri().toURL());
+        }
+        StoreRecorder recorder =
+                new StoreRecorder(new URLClassLoader(jars.toArray(URL[]::new), ClassLoader.getPlatformClassLoader()));
+        for (ReleasedStore store : ReleasedStore.values()) {
+            if (!Files.exists(store.archive())) {
+                try (SandboxTopology servers = TestServers.topology(ServerDistribution.MYSQL_8_0)
+                        .replicas(1)
+                        .start()) {
+                    recorder.record(store, servers);
+                }
+            }
+        }
+        recorder.backend.close();
+    }
+
+    private void record(ReleasedStore store, SandboxTopology servers) throws Exception {
+        Path folder = Files.createTempDirectory("store");
+        Path file = store.configure(folder, Optional.of(backend));
+        Thread.currentThread().setContextClassLoader(release);
+        Class.forName("org.sqlite.JDBC", true, release);
+        Class.forName("com.mysql.cj.jdbc.Driver", true, release);
+        Object environment = call(type("config.Surroundings"), "ofProcess");
+        Object loader = type("config.ConfigurationLoader").getConstructors()[0].newInstance(environment);
+        Object configuration = call(call(call(loader, "load", file), "configuration"), "orElseThrow");
+        Object model;
+        try (AutoCloseable node = (AutoCloseable) call(type("app.Node"), "start", configuration)) {
+            fill(store, (InetSocketAddress) call(node, "awaitAddress"), servers);
+            model = call(node, "readModel");
+        }
+        Path data = folder.resolve("data");
+        Files.write(data.resolve(ReleasedStore.STATE), (byte[])
+                call(type("statemachine.StateCodec"), "encode", call(model, "state")));
+        if (store.isMysql()) {
+            Files.write(data.resolve(ReleasedStore.DUMP), dump(store.schema()));
+        }
+        try (FileSystem zip = FileSystems.newFileSystem(store.archive(), Map.of("create", true))) {
+            for (Path entry : list(data)) {
+                Files.copy(entry, zip.getPath(entry.getFileName().toString()));
+            }
+        }
+    }
+
+    private static void fill(ReleasedStore store, InetSocketAddress node, SandboxTopology servers) throws Exception {
+        String primary = "127.0.0.1/" + servers.primary().port();
+        String replica = "127.0.0.1/" + servers.replicas().get(0).port();
+        String cluster = servers.primary().key().toString();
+        get(node, "discover/" + primary, "discover/" + replica);
+        await().atMost(Duration.ofSeconds(30))
+                .untilAsserted(() -> ReleasedStore.send(
+                        node,
+                        "PUT",
+                        "/api/v2/clusters/" + cluster + "/policy",
+                        "{\"settings\": {\"recoverPrimary\": \"true\"}}"));
+        get(
+                node,
+                "set-cluster-alias/" + cluster + "?alias=shop",
+                "tag/" + replica + "/role/backup",
+                "register-candidate/" + replica + "/prefer",
+                "submit-pool-instances/readers?instances="
+                        + servers.replicas().get(0).key(),
+                "flush-binary-logs/" + replica,
+                "snapshot-topologies");
+        servers.primary().kill();
+        await().atMost(Duration.ofSeconds(60))
+                .until(() -> ReleasedStore.send(node, "GET", "/api/audit-recovery", "")
+                        .contains("\"IsSuccessful\":true"));
+        // A single node takes a snapshot every 1,000 changes.
+        for (int i = 0; i < (store.isRaft() ? 3 : 1000); i++) {
+            ReleasedStore.send(node, "POST", "/hraftd/key", "{\"counter\": \"" + i + "\"}");
+        }
+        if (store.isRaft()) {
+            get(node, "raft-snapshot");
+        }
+        get(
+                node,
+                "ack-all-recoveries?comment=seen",
+                "begin-downtime/" + replica + "/dba/upgrade/1h",
+                "begin-maintenance/" + replica + "/dba/upgrade",
+                "register-hostname-unresolve/" + replica + "/localhost",
+                "disable-global-recoveries");
+        ReleasedStore.send(node, "POST", "/hraftd/key", "{\"last\": \"größe\"}");
+    }
+
+    private static void get(InetSocketAddress node, String... paths) {
+        for (String path : paths) {
+            await().atMost(Duration.ofSeconds(20))
+                    .untilAsserted(() -> ReleasedStore.send(node, "GET", "/api/" + path, ""));
+        }
+    }
+
+    /** One statement per line. */
+    private List<String> dump(String schema) throws SQLException {
+        List<String> lines = new ArrayList<>(List.of("USE " + schema));
+        for (List<Object> table : query("SHOW TABLES FROM " + schema)) {
+            String name = schema + "." + table.get(0);
+            lines.add(
+                    query("SHOW CREATE TABLE " + name).get(0).get(1).toString().replace('\n', ' '));
+            lines.add("INSERT INTO " + name + " VALUES "
+                    + query("SELECT * FROM " + name).stream()
+                            .map(row ->
+                                    row.stream().map(StoreRecorder::literal).collect(Collectors.joining(",", "(", ")")))
+                            .collect(Collectors.joining(",")));
+        }
+        return lines;
+    }
+
+    private static String literal(Object value) {
+        if (value instanceof String text) {
+            return literal(text.getBytes(StandardCharsets.UTF_8));
+        }
+        return value instanceof byte[] bytes ? "X'" + HexFormat.of().formatHex(bytes) + "'" : String.valueOf(value);
+    }
+
+    private List<List<Object>> query(String sql) throws SQLException {
+        try (Connection connection = backend.connect();
+                Statement statement = connection.createStatement();
+                ResultSet result = statement.executeQuery(sql)) {
+            List<List<Object>> rows = new ArrayList<>();
+            while (result.next()) {
+                List<Object> row = new ArrayList<>();
+                for (int i = 1; i <= result.getMetaData().getColumnCount(); i++) {
+                    row.add(result.getObject(i));
+                }
+                rows.add(row);
+            }
+            return rows;
+        }
+    }
+
+    static List<Path> list(Path folder) throws IOException {
+        try (Stream<Path> files = Files.list(folder)) {
+            return files.toList();
+        }
+    }
+
+    private Class<?> type(String name) throws ClassNotFoundException {
+        return release.loadClass("io.quorate." + name);
+    }
+
+    /** @param target an object, or a class for a static method */
+    private static Object call(Object target, String name, Object... arguments) throws ReflectiveOperationException {
+        return Stream.of((target instanceof Class<?> type ? type : target.getClass()).getMethods())
+                .filter(method -> method.getName().equals(name) && method.getParameterCount() == arguments.length)
+                .filter(method -> arguments.length == 0 || method.getParameterTypes()[0].isInstance(arguments[0]))
+                .findFirst()
+                .orElseThrow()
+                .invoke(target, arguments);
+    }
+}
