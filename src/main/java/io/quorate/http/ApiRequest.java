@@ -7,13 +7,14 @@ import akka.http.scaladsl.model.IllegalUriException;
 import akka.japi.Pair;
 import io.quorate.model.InstanceKey;
 import io.quorate.operations.run.RequestBook;
+import io.quorate.service.Requester;
 import java.nio.charset.StandardCharsets;
 import java.util.Map;
 import java.util.Optional;
 import java.util.regex.Pattern;
 
 /** A request that matched an endpoint: path parameters decoded, query on demand. */
-public final class ApiRequest {
+public final class ApiRequest implements Requester {
 
     /** Rows of a list that has pages. */
     public static final int PAGE_SIZE = 20;
@@ -61,7 +62,7 @@ public final class ApiRequest {
         return parsedQuery().get(name).map(String::strip).orElse("");
     }
 
-    /** What is asked for shall only be shown. */
+    @Override
     public boolean isDryRun() {
         return parsedQuery().getAll("dryRun").stream()
                 .anyMatch(value -> value.strip().equals("true"));
@@ -112,11 +113,12 @@ public final class ApiRequest {
     /**
      * What makes a repeated request known as such: {@code X-Request-Id} or {@code Idempotency-Key}, else one made here.
      */
+    @Override
     public String id() {
         return id;
     }
 
-    /** Itself, to be known again when it is repeated. */
+    @Override
     public RequestBook.Request repeatable(String what) {
         return RequestBook.Request.of(
                 id,
@@ -146,5 +148,20 @@ public final class ApiRequest {
 
     public Caller caller() {
         return caller;
+    }
+
+    @Override
+    public String user() {
+        return caller.user();
+    }
+
+    /** A query parameter from 1 to {@code max}; empty if it is absent. */
+    public Optional<Long> positive(String name, long max) {
+        String text = query(name);
+        Optional<Long> number = asInteger(text).filter(n -> n > 0 && n <= max);
+        if (number.isEmpty() && !text.isEmpty()) {
+            throw new BadRequest("Invalid " + name + ": '" + text + "' is not a number from 1 to " + max);
+        }
+        return number;
     }
 }

@@ -5,6 +5,7 @@ import io.quorate.model.InstanceKey;
 import io.quorate.model.Thresholds;
 import io.quorate.policy.ConfiguredPolicy;
 import io.quorate.readmodel.ClusterView;
+import io.quorate.service.Services;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -144,6 +145,10 @@ public record Settings(
                 registering,
                 other,
                 identity);
+    }
+
+    public Services.Options forServices() {
+        return new Services.Options(defaultPort, forgetFor, registering.poolExpiry(), registering.keyPrefix(), policy);
     }
 
     /** The path of the status check with all that stands before it. */

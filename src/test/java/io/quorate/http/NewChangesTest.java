@@ -287,11 +287,11 @@ class NewChangesTest {
                 "PUT|instances/db2:3306/downtime|{\"reason\":\" \"}|400|invalid-body|'reason' has 0 characters; expected 1 to 1024",
                 "PUT|instances/db2:3306/downtime|{\"reason\":\"x\",\"why\":1}|400|invalid-body|'why': there is no such field",
                 "PUT|instances/db2:3306/downtime|{\"reason\":\"x\",\"durationSeconds\":0}|400|invalid-body|'durationSeconds' ends at 2026-03-01T10:20:30Z; expected a time between now and in ten years",
-                "PUT|instances/db2:3306/candidate|{\"promotionRule\":\"must\"}|400|invalid-body|'promotionRule' is 'must'; expected prefer, neutral, prefer_not or must_not",
+                "PUT|instances/db2:3306/candidate|{\"promotionRule\":\"must\"}|400|invalid-body|Invalid promotion rule: 'must' is not supported; expected prefer, neutral, prefer_not or must_not",
                 "PUT|instances/db2:3306/candidate|{\"promotionRule\":\"never\"}|400|invalid-body|'promotionRule': it is 'never'; expected one of must, prefer, neutral, prefer_not, must_not",
                 "PUT|instances/db2:3306/tags/a=b|{\"value\":\"\"}|400|invalid-parameter|'tag' is 'a=b'; expected 1 to 128 characters without blanks and none of = , ~ !",
                 "POST|acknowledgements|{\"comment\":\"x\"}|400|invalid-body|'all' or one of 'cluster' and 'instance' is needed; 0 of them are given",
-                "POST|acknowledgements|{\"comment\":\"x\",\"cluster\":\"nothing\"}|404|unknown-cluster|no cluster, alias or known server is called 'nothing'",
+                "POST|acknowledgements|{\"comment\":\"x\",\"cluster\":\"nothing\"}|404|unknown-cluster|Unable to determine cluster name: no cluster, alias or known server is called 'nothing'",
                 "PUT|recoveries/no-such-uid/acknowledgement|{\"comment\":\"x\"}|404|unknown-recovery|no recovery has the uid 'no-such-uid'",
             })
     void saysWhatIsWrongWithARequest(

@@ -83,9 +83,9 @@ class NewReadsTest {
             delimiter = '|',
             quoteCharacter = '"',
             value = {
-                "clusters/nothing|404|unknown-cluster|no cluster, alias or known server is called 'nothing'",
+                "clusters/nothing|404|unknown-cluster|Unable to determine cluster name: no cluster, alias or known server is called 'nothing'",
                 "instances/nobody:3306|404|unknown-instance|no server nobody:3306 is known",
-                "instances/bad.host:3306|422|unresolvable-name|cannot resolve bad.host: no such host",
+                "instances/bad.host:3306|422|unresolvable-name|Cannot resolve bad.host: no such host",
                 "instances/db2:3306/errant-logs|404|unknown-server|this node watches no servers (quorate kv)",
                 "instances/db2:3306/compatibility|400|invalid-parameter|'source' is ''; expected host:port",
                 "instances/db1:0|400|invalid-parameter|'instance' is 'db1:0'; expected host:port",

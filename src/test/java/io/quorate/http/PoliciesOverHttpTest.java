@@ -120,7 +120,7 @@ class PoliciesOverHttpTest {
     void anAliasThatAnotherClusterHasIsNotGivenTwice() {
         TestNode.Seen seen = send("PUT", "clusters/pay1:3306/alias", "{\"alias\":\"shop\"}");
         assertThat(seen.status()).isEqualTo(409);
-        assertThat(seen.json().path("detail").asText()).contains("the alias 'shop' belongs to db1:3306");
+        assertThat(seen.json().path("detail").asText()).contains("alias 'shop' belongs to db1:3306");
         assertThat(node.get("/api/set-cluster-alias/pay1:3306?alias=shop")
                         .json()
                         .path("Message")

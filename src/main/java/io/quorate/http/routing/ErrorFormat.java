@@ -11,6 +11,7 @@ import io.quorate.log.ChangeRejected;
 import io.quorate.log.LogUnavailable;
 import io.quorate.log.OutcomeUnknown;
 import io.quorate.service.Failures;
+import io.quorate.service.Rejected;
 import java.util.List;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -63,6 +64,9 @@ public interface ErrorFormat {
             Throwable failure = Failures.cause(thrown);
             if (failure instanceof BadRequest bad) {
                 return Answer.error(bad.sentence(), bad.details());
+            }
+            if (failure instanceof Rejected) {
+                return Answer.error(Failures.sentence(failure));
             }
             if (failure instanceof ChangeRejected rejected) {
                 return Answer.withStatus(Failures.code(rejected).status(), Envelope.error(Failures.sentence(rejected)));

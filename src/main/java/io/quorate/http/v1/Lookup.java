@@ -1,43 +1,30 @@
 package io.quorate.http.v1;
 
+import io.quorate.api.KeyJson;
+import io.quorate.http.Answer;
 import io.quorate.http.ApiRequest;
 import io.quorate.http.BadRequest;
-import io.quorate.http.Settings;
 import io.quorate.model.InstanceKey;
 import io.quorate.readmodel.ClusterView;
 import io.quorate.readmodel.FleetView;
-import io.quorate.readmodel.Hints;
-import io.quorate.service.Failures;
-import io.quorate.service.port.Ports;
+import io.quorate.service.FleetLookup;
 import java.time.Instant;
 import java.util.Optional;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.function.Function;
 
-/** Finds the server or the cluster a request speaks of. */
-public final class Lookup {
+/** Parses the servers and clusters in an API v1 path. */
+public record Lookup(FleetLookup fleet) {
 
     /** RFC 1035, with what people add in front. */
     private static final int LONGEST_HOST = 255;
 
-    private final Ports ports;
-    private final Settings settings;
-
-    public Lookup(Ports ports, Settings settings) {
-        this.ports = ports;
-        this.settings = settings;
-    }
-
     public Instant now() {
-        return ports.clock().instant();
+        return fleet.now();
     }
 
     public FleetView view() {
-        return ports.readModel().view();
-    }
-
-    private FleetView places() {
-        return ports.readModel().places();
+        return fleet.view();
     }
 
     /** The server named by {@code :host} and {@code :port}; resolved, and completed if it is only part of a name. */
@@ -49,16 +36,7 @@ public final class Lookup {
     }
 
     public CompletionStage<InstanceKey> key(ApiRequest request, String hostName, String portName) {
-        InstanceKey given = literalKey(request, hostName, portName);
-        if (!given.isValid() || places().clusterOf(given).isPresent()) {
-            return CompletableFuture.completedFuture(given);
-        }
-        return ports.hostNames().resolve(given.host()).handle((host, failure) -> {
-            if (failure != null) {
-                throw new BadRequest("Cannot resolve " + given.host() + ": " + Failures.sentence(failure));
-            }
-            return Hints.instance(places(), new InstanceKey(host, given.port()));
-        });
+        return fleet.resolve(literalKey(request, hostName, portName), true);
     }
 
     /**
@@ -67,20 +45,11 @@ public final class Lookup {
      * @param completes whether a part of a name will do if only one known server has it
      */
     public CompletionStage<InstanceKey> named(String text, boolean completes) {
-        InstanceKey given = InstanceKey.parse(text, settings.defaultPort())
+        InstanceKey given = InstanceKey.parse(text, fleet.defaultPort())
                 .filter(key -> key.port() <= 65_535)
                 .orElseThrow(() -> new BadRequest("Cannot parse instance: '" + text + "'; expected host or host:port"));
         requireName(given.host());
-        if (!given.isValid() || places().clusterOf(given).isPresent()) {
-            return CompletableFuture.completedFuture(given);
-        }
-        return ports.hostNames().resolve(given.host()).handle((host, failure) -> {
-            if (failure != null) {
-                throw new BadRequest("Cannot resolve " + given.host() + ": " + Failures.sentence(failure));
-            }
-            InstanceKey resolved = new InstanceKey(host, given.port());
-            return completes ? Hints.instance(places(), resolved) : resolved;
-        });
+        return fleet.resolve(given, completes);
     }
 
     /** The server as written; brackets around an IPv6 address are punctuation. */
@@ -116,15 +85,11 @@ public final class Lookup {
 
     /** The cluster a hint stands for: of {@code :clusterHint}, {@code :clusterName} or {@code :host}/{@code :port}. */
     public ClusterView cluster(ApiRequest request) {
-        String hint = hint(request);
-        return Hints.cluster(view(), hint, settings.defaultPort())
-                .orElseThrow(() ->
-                        new BadRequest("Unable to determine cluster name: no cluster, alias or known server is called '"
-                                + hint + "'"));
+        return fleet.cluster(hint(request));
     }
 
     public Optional<ClusterView> find(String hint) {
-        return Hints.cluster(view(), hint, settings.defaultPort());
+        return fleet.find(hint);
     }
 
     /** What the request gives as a hint, as text. */
@@ -143,5 +108,15 @@ public final class Lookup {
         return view().clusterByAlias(alias)
                 .orElseThrow(() ->
                         new BadRequest("Unable to determine cluster name: no cluster has the alias '" + alias + "'"));
+    }
+
+    /** Applies a use case to the server in the path, and answers with a message and the server's key. */
+    public CompletionStage<Answer> change(
+            ApiRequest request,
+            Function<InstanceKey, CompletionStage<?>> useCase,
+            Function<InstanceKey, String> message) {
+        return key(request)
+                .thenCompose(
+                        key -> useCase.apply(key).thenApply(done -> Answer.ok(message.apply(key), KeyJson.of(key))));
     }
 }

@@ -7,16 +7,21 @@ import akka.http.scaladsl.model.IllegalUriException;
 import akka.japi.Pair;
 import io.quorate.api.v2.ProblemCode;
 import io.quorate.api.v2.Wire;
-import io.quorate.http.Rejected;
+import io.quorate.model.InstanceKey;
 import io.quorate.operations.run.RequestBook;
+import io.quorate.service.FleetLookup;
+import io.quorate.service.Rejected;
+import io.quorate.service.Requester;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.CompletionStage;
+import java.util.function.Function;
 import java.util.regex.Pattern;
 
 /** One request to one endpoint; its query was checked against the declaration. */
-public final class Call {
+public final class Call implements Requester {
 
     private static final Pattern NUMBER = Pattern.compile("\\d{1,18}");
 
@@ -63,7 +68,7 @@ public final class Call {
     private static void check(Endpoint endpoint, String name, String value) {
         if (name.equals(CONSISTENCY) && !endpoint.changes()) {
             if (!value.equals("leader")) {
-                throw wrong(name, value, "leader, or no such parameter");
+                throw Rejected.parameter(name, value, "leader, or no such parameter");
             }
             return;
         }
@@ -75,22 +80,18 @@ public final class Call {
                         "there is no parameter '" + name + "' here; there are "
                                 + endpoint.queries().stream().map(Query::name).toList()));
         if (!declared.words().isEmpty() && !declared.words().contains(value)) {
-            throw wrong(name, value, "one of " + declared.words());
+            throw Rejected.parameter(name, value, "one of " + declared.words());
         }
         if (declared.kind() == Query.Kind.NUMBER && !NUMBER.matcher(value).matches()) {
-            throw wrong(name, value, "a whole number");
+            throw Rejected.parameter(name, value, "a whole number");
         }
         if (declared.kind() == Query.Kind.NUMBER && !declared.takes(Long.parseLong(value))) {
-            throw wrong(
+            throw Rejected.parameter(
                     name,
                     value,
                     declared.least()
                             + declared.most().map(most -> " to " + most).orElse(" or more"));
         }
-    }
-
-    public static Rejected wrong(String name, String value, String expected) {
-        return new Rejected(ProblemCode.INVALID_PARAMETER, "'" + name + "' is '" + value + "'; expected " + expected);
     }
 
     public String path(String name) {
@@ -117,8 +118,8 @@ public final class Call {
         return query(name).filter("true"::equals).isPresent();
     }
 
-    /** Nothing shall be changed. */
-    public boolean isTrial() {
+    @Override
+    public boolean isDryRun() {
         return query.contains(Pair.create(Query.DRY_RUN.name(), "true"));
     }
 
@@ -143,16 +144,17 @@ public final class Call {
                 + kept.withParam(name, value).render(akka.http.javadsl.model.HttpCharsets.UTF_8);
     }
 
-    /** Who asks; empty when callers have no names. */
+    @Override
     public String user() {
         return user;
     }
 
+    @Override
     public String id() {
         return id;
     }
 
-    /** Itself, to be known again when it is repeated. */
+    @Override
     public RequestBook.Request repeatable(String what) {
         String asked = http.method().value() + " " + http.getUri().getPathString() + "?"
                 + http.getUri().rawQueryString().orElse("");
@@ -180,5 +182,14 @@ public final class Call {
                             ProblemCode.CHANGED_MEANWHILE,
                             "If-None-Match is " + condition + ", and there is " + tag.orElse("nothing"));
                 });
+    }
+
+    /** The server in the path, once the request's preconditions hold for its current document. */
+    public CompletionStage<InstanceKey> unchangedInstance(
+            FleetLookup fleet, Function<InstanceKey, Optional<?>> current) {
+        return fleet.key(path("instance")).thenApply(key -> {
+            requireUnchanged(current.apply(key));
+            return key;
+        });
     }
 }

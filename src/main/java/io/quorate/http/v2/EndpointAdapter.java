@@ -112,7 +112,8 @@ public final class EndpointAdapter {
     }
 
     private static Answer changed(Reply reply, ApiRequest request) {
-        HttpResponse response = headers(reply).addHeader(RawHeader.create(RequestIds.HEADER, request.id()));
+        HttpResponse response = headers(request.isDryRun() ? reply.with(Reply.TRIED, "true") : reply)
+                .addHeader(RawHeader.create(RequestIds.HEADER, request.id()));
         return Answer.raw(reply.document()
                 .map(document -> response.withEntity(HttpEntities.create(Answer.JSON, Wire.bytes(document))))
                 .orElse(response));

@@ -9,6 +9,8 @@ import io.quorate.model.Member;
 import io.quorate.model.Problem;
 import io.quorate.model.ServerVersion;
 import io.quorate.readmodel.ClusterView;
+import io.quorate.service.FleetLookup;
+import io.quorate.service.Rejected;
 import java.time.Instant;
 import java.util.Arrays;
 import java.util.Locale;
@@ -59,8 +61,8 @@ public final class InstanceFilter {
         this.now = now;
     }
 
-    public Predicate<Finding.Found> of(Call call) {
-        Predicate<Finding.Found> wanted = found -> true;
+    public Predicate<FleetLookup.Found> of(Call call) {
+        Predicate<FleetLookup.Found> wanted = found -> true;
         Optional<String> tags = call.query(TAG.name());
         if (tags.isPresent()) {
             for (String one : tags.get().split(",", -1)) {
@@ -75,13 +77,13 @@ public final class InstanceFilter {
         return text.isPresent() ? wanted.and(found -> has(found, text.get())) : wanted;
     }
 
-    private static Predicate<Finding.Found> tagged(String written) {
+    private static Predicate<FleetLookup.Found> tagged(String written) {
         boolean negated = written.startsWith("~");
         String plain = negated ? written.substring(1) : written;
         int equals = plain.indexOf('=');
         String name = equals < 0 ? plain : plain.substring(0, equals);
         if (name.isEmpty()) {
-            throw Call.wrong(TAG.name(), written, "name, name=value, ~name or ~name=value");
+            throw Rejected.parameter(TAG.name(), written, "name, name=value, ~name or ~name=value");
         }
         return found -> {
             Map<String, String> tags = found.member().annotations().tags();
@@ -116,7 +118,7 @@ public final class InstanceFilter {
         return Condition.of(member, settings.thresholds(), now).problems().contains(problem);
     }
 
-    private static boolean has(Finding.Found found, String text) {
+    private static boolean has(FleetLookup.Found found, String text) {
         Predicate<String> contains = value -> value.toLowerCase(Locale.ROOT).contains(text);
         Optional<Instance> instance = found.member().instance();
         Optional<ServerVersion> version = instance.map(Instance::version);

@@ -7,6 +7,8 @@ import io.quorate.model.InstanceKey;
 import io.quorate.model.gtid.GtidSyntaxException;
 import io.quorate.model.gtid.OracleGtidSet;
 import io.quorate.operations.plan.Operation;
+import io.quorate.service.Failures;
+import io.quorate.service.Rejected;
 import java.lang.reflect.Constructor;
 import java.lang.reflect.InvocationTargetException;
 import java.lang.reflect.ParameterizedType;
@@ -121,7 +123,7 @@ public final class OperationKind {
         TreeSet<String> unknown = new TreeSet<>(options.keySet());
         others().forEach(other -> unknown.remove(other.getName()));
         if (!unknown.isEmpty()) {
-            throw Texts.body(
+            throw Rejected.field(
                     "options",
                     "has " + unknown + "; " + name() + " takes "
                             + others().stream().map(RecordComponent::getName).toList());
@@ -157,8 +159,8 @@ public final class OperationKind {
             return Optional.of("");
         }
         throw servers().contains(component)
-                ? Texts.body("target", "is missing; " + name() + " needs one: " + component.getName())
-                : Texts.body("options", "has no '" + component.getName() + "'; " + name() + " needs it");
+                ? Rejected.field("target", "is missing; " + name() + " needs one: " + component.getName())
+                : Rejected.field("options", "has no '" + component.getName() + "'; " + name() + " needs it");
     }
 
     private Object parsed(RecordComponent component, String text) {
@@ -187,16 +189,16 @@ public final class OperationKind {
             return Arrays.stream(plain.getEnumConstants())
                     .filter(constant -> Wire.word((Enum<?>) constant).equals(text))
                     .findFirst()
-                    .orElseThrow(() -> Texts.body(name, "is '" + text + "'; expected one of " + words(plain)));
+                    .orElseThrow(() -> Rejected.field(name, "is '" + text + "'; expected one of " + words(plain)));
         }
-        throw Texts.body(name, "is '" + text + "'; expected " + kind(wanted));
+        throw Rejected.field(name, "is '" + text + "'; expected " + kind(wanted));
     }
 
     private static OracleGtidSet transactions(String name, String text) {
         try {
             return OracleGtidSet.parse(text);
         } catch (GtidSyntaxException e) {
-            throw Texts.body(name, "is '" + text + "'; " + e.getMessage());
+            throw Rejected.field(name, "is '" + text + "'; " + e.getMessage());
         }
     }
 
@@ -206,7 +208,8 @@ public final class OperationKind {
                     components.stream().map(RecordComponent::getType).toArray(Class<?>[]::new));
             return constructor.newInstance(arguments.toArray());
         } catch (InvocationTargetException e) {
-            throw Texts.body("options", "is refused by " + name() + ": " + Failure.sentence(e.getTargetException()));
+            throw Rejected.field(
+                    "options", "is refused by " + name() + ": " + Failures.sentence(e.getTargetException()));
         } catch (ReflectiveOperationException e) {
             throw new IllegalStateException("every kind of operation is a public record", e);
         }

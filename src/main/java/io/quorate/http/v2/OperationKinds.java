@@ -1,7 +1,6 @@
 package io.quorate.http.v2;
 
 import io.quorate.api.v2.ProblemCode;
-import io.quorate.http.Rejected;
 import io.quorate.operations.plan.gtid.DisableGtid;
 import io.quorate.operations.plan.gtid.EnableGtid;
 import io.quorate.operations.plan.gtid.ForgetErrant;
@@ -46,6 +45,7 @@ import io.quorate.operations.plan.server.StopReplica;
 import io.quorate.operations.plan.server.StopReplicaNicely;
 import io.quorate.operations.plan.server.SwitchReadOnly;
 import io.quorate.operations.plan.server.SwitchSemiSync;
+import io.quorate.service.Rejected;
 import java.util.List;
 
 /** All kinds of operations that can be asked for. */

@@ -1,6 +1,7 @@
 package io.quorate.http.v2;
 
 import io.quorate.api.v2.Page;
+import io.quorate.service.Rejected;
 import java.nio.charset.StandardCharsets;
 import java.util.Base64;
 import java.util.Comparator;
@@ -112,9 +113,10 @@ public final class Paging {
     private static <K> K decoded(String cursor, Function<String, Optional<K>> parse) {
         try {
             String text = new String(Base64.getUrlDecoder().decode(cursor), StandardCharsets.UTF_8);
-            return parse.apply(text).orElseThrow(() -> Call.wrong(CURSOR.name(), cursor, "one that was answered"));
+            return parse.apply(text)
+                    .orElseThrow(() -> Rejected.parameter(CURSOR.name(), cursor, "one that was answered"));
         } catch (IllegalArgumentException e) {
-            throw Call.wrong(CURSOR.name(), cursor, "one that was answered");
+            throw Rejected.parameter(CURSOR.name(), cursor, "one that was answered");
         }
     }
 }

@@ -5,11 +5,11 @@ import io.quorate.api.Json;
 import io.quorate.http.Answer;
 import io.quorate.http.BadRequest;
 import io.quorate.http.routing.EndpointTable;
-import io.quorate.http.v2.live.MembershipRoutes;
 import io.quorate.log.Group;
 import io.quorate.log.GroupStatus;
 import io.quorate.log.GroupStatus.MemberStatus;
 import io.quorate.service.Members;
+import io.quorate.service.Membership;
 import io.quorate.service.port.LocalMember;
 import java.util.List;
 import java.util.Map;
@@ -21,13 +21,7 @@ import java.util.concurrent.CompletionStage;
  * The old systems' questions about a group, and the old ways to change it. Any node can be asked: the group has its
  * leader carry out what is to be changed.
  */
-public final class RaftRoutes {
-
-    private final Optional<LocalMember> seat;
-
-    public RaftRoutes(Optional<LocalMember> seat) {
-        this.seat = seat;
-    }
+public record RaftRoutes(Optional<LocalMember> seat) {
 
     public void addTo(EndpointTable table) {
         if (seat.isPresent()) {
@@ -81,7 +75,7 @@ public final class RaftRoutes {
                 r -> group.snapshot().thenApply(index -> Answer.bare(Json.string("snapshot created"))));
         table.changeHere("raft-yield/:node", r -> yieldTo(seat, r.path("node").strip()));
         table.changeHere(
-                "raft-yield-hint/:hint", r -> yieldToHint(group, r.path("hint").strip()));
+                "raft-yield-hint/:hint", r -> yieldToHint(seat, r.path("hint").strip()));
         table.changeHere("raft-add-peer/:addr", r -> add(seat, r.path("addr").strip()));
         table.changeHere(
                 "raft-remove-peer/:addr", r -> remove(seat, r.path("addr").strip()));
@@ -91,7 +85,8 @@ public final class RaftRoutes {
                 r -> Answer.bare(Json.string("health reported")));
         table.changeHere(
                 "reelect",
-                r -> group.transfer(Optional.empty())
+                r -> new Membership(seat)
+                        .transfer(Optional.empty())
                         .thenApply(to -> Answer.ok("Leadership handed to " + to, Json.nothing())));
         table.changeHere(
                 "grab-election",
@@ -116,15 +111,17 @@ public final class RaftRoutes {
     private static CompletionStage<Answer> yieldTo(LocalMember seat, String node) {
         MemberStatus member = Members.named(seat.group().status(), node, seat.defaultPort())
                 .orElseThrow(() -> unknown(seat.group(), node));
-        return MembershipRoutes.refusable(seat.group()
+        return new Membership(seat)
                 .transfer(Optional.of(member.id()))
-                .thenApply(to -> Answer.ok("Leader is " + to, Json.nothing())));
+                .thenApply(to -> Answer.ok("Leader is " + to, Json.nothing()));
     }
 
-    private static CompletionStage<Answer> yieldToHint(Group group, String hint) {
+    private static CompletionStage<Answer> yieldToHint(LocalMember seat, String hint) {
+        Group group = seat.group();
         MemberStatus member = Members.hinted(group.status(), hint).orElseThrow(() -> unknown(group, hint));
-        return MembershipRoutes.refusable(group.transfer(Optional.of(member.id()))
-                .thenApply(to -> Answer.ok("Leader is " + to, Json.string(hint))));
+        return new Membership(seat)
+                .transfer(Optional.of(member.id()))
+                .thenApply(to -> Answer.ok("Leader is " + to, Json.string(hint)));
     }
 
     private static BadRequest unknown(Group group, String name) {
@@ -132,18 +129,17 @@ public final class RaftRoutes {
                 + String.join(", ", addresses(group.status())));
     }
 
-    /** A node's id is, unless configured otherwise, the address it is known by. */
     private static CompletionStage<Answer> add(LocalMember seat, String given) {
-        String address = Members.withPort(given, seat.defaultPort());
-        return MembershipRoutes.refusable(
-                seat.group().add(address, address, Map.of()).thenApply(done -> Answer.bare(Json.string(address))));
+        return new Membership(seat)
+                .add(Optional.empty(), given, Map.of())
+                .thenApply(id -> Answer.bare(Json.string(id)));
     }
 
     private static CompletionStage<Answer> remove(LocalMember seat, String given) {
         MemberStatus member = Members.named(seat.group().status(), given, seat.defaultPort())
                 .orElseThrow(() -> unknown(seat.group(), given));
-        return MembershipRoutes.refusable(seat.group()
+        return new Membership(seat)
                 .remove(member.id())
-                .thenApply(done -> Answer.bare(Json.string(Members.withPort(given, seat.defaultPort())))));
+                .thenApply(done -> Answer.bare(Json.string(Members.withPort(given, seat.defaultPort()))));
     }
 }

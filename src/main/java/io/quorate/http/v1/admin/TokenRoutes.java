@@ -5,20 +5,12 @@ import io.quorate.http.Answer;
 import io.quorate.http.ApiRequest;
 import io.quorate.http.auth.AccessTokens;
 import io.quorate.http.routing.EndpointTable;
-import io.quorate.http.v1.Proposals;
+import io.quorate.service.Changes;
 import io.quorate.statemachine.RegistrationChange.GenerateAccessToken;
 import java.util.concurrent.CompletionStage;
 
 /** Making access tokens; the old systems did that on the command line of the server's machine. */
-public final class TokenRoutes {
-
-    private final AccessTokens tokens;
-    private final Proposals proposals;
-
-    public TokenRoutes(AccessTokens tokens, Proposals proposals) {
-        this.tokens = tokens;
-        this.proposals = proposals;
-    }
+public record TokenRoutes(AccessTokens tokens, Changes changes) {
 
     public void addTo(EndpointTable table) {
         table.change("generate-access-token/:owner", this::generate);
@@ -29,7 +21,7 @@ public final class TokenRoutes {
         String owner = request.path("owner").strip();
         GenerateAccessToken token =
                 tokens.fresh(owner, request.query("reentrant").equals("true"));
-        return proposals.proposeAnew(
-                token, id -> Answer.ok("Access token for " + owner, Json.string(token.publicToken())));
+        return changes.proposeAgain(request, token)
+                .thenApply(id -> Answer.ok("Access token for " + owner, Json.string(token.publicToken())));
     }
 }

@@ -7,30 +7,17 @@ import io.quorate.http.v1.Lookup;
 import io.quorate.model.Instance;
 import io.quorate.model.InstanceKey;
 import io.quorate.model.Member;
-import io.quorate.model.Topology;
 import io.quorate.operations.plan.Checked;
 import io.quorate.operations.plan.Planned.Refusal;
 import io.quorate.operations.plan.Situation;
 import io.quorate.operations.plan.move.Candidates;
 import io.quorate.operations.plan.move.Compatibility;
-import io.quorate.service.port.Ports;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletionStage;
 
 /** Whether one server could replicate from another, and who of many could lead; by what was last seen. */
-public final class CompatibilityRoutes {
-
-    private final OperationEndpoints endpoints;
-    private final Ports ports;
-    private final Lookup lookup;
-
-    public CompatibilityRoutes(OperationEndpoints endpoints, Ports ports, Lookup lookup) {
-        this.endpoints = endpoints;
-        this.ports = ports;
-        this.lookup = lookup;
-    }
+public record CompatibilityRoutes(OperationEndpoints endpoints, Lookup lookup) {
 
     public void add() {
         endpoints.ask("can-replicate-from/:host/:port/:belowHost/:belowPort", r -> canReplicate(r, false));
@@ -41,7 +28,7 @@ public final class CompatibilityRoutes {
 
     private CompletionStage<Answer> canReplicate(ApiRequest request, boolean byGtid) {
         return endpoints.keys(request).thenApply(keys -> {
-            Situation situation = situation(keys.own(), keys.other());
+            Situation situation = lookup.fleet().situation(keys.own(), keys.other());
             Optional<Refusal> objection = Compatibility.objection(situation, keys.own(), keys.other(), byGtid);
             return objection
                     .map(why -> Answer.error(why.sentence()))
@@ -49,17 +36,9 @@ public final class CompatibilityRoutes {
         });
     }
 
-    private Situation situation(InstanceKey... keys) {
-        List<Topology> clusters = new ArrayList<>();
-        for (InstanceKey key : keys) {
-            lookup.view().clusterOf(key).map(cluster -> cluster.topology()).ifPresent(clusters::add);
-        }
-        return new Situation(Compatibility.merged(clusters), ports.operations().policy(), lookup.now());
-    }
-
     private CompletionStage<Answer> candidate(ApiRequest request) {
         return lookup.key(request).thenApply(key -> {
-            Situation situation = situation(key);
+            Situation situation = lookup.fleet().situation(key);
             Checked<Instance> source = situation.known(key);
             return source.refusal()
                     .map(why -> Answer.error(why.sentence()))

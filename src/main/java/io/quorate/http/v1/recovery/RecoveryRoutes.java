@@ -9,14 +9,9 @@ import io.quorate.http.BadRequest;
 import io.quorate.http.Settings;
 import io.quorate.http.routing.EndpointTable;
 import io.quorate.http.v1.Lookup;
-import io.quorate.http.v1.Proposals;
 import io.quorate.model.InstanceKey;
-import io.quorate.readmodel.ClusterView;
 import io.quorate.service.Failures;
-import io.quorate.service.port.Ports;
-import io.quorate.service.port.RecoveryCommands;
-import io.quorate.service.port.TakeoverCommands;
-import io.quorate.statemachine.RecoveryChange;
+import io.quorate.service.Recoveries;
 import java.io.IOException;
 import java.util.List;
 import java.util.Optional;
@@ -24,19 +19,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 
 /** Recovering on request, and the switch for recovering without one. */
-public final class RecoveryRoutes {
-
-    private final Ports ports;
-    private final Lookup lookup;
-    private final Proposals proposals;
-    private final Settings settings;
-
-    public RecoveryRoutes(Ports ports, Lookup lookup, Proposals proposals, Settings settings) {
-        this.ports = ports;
-        this.lookup = lookup;
-        this.proposals = proposals;
-        this.settings = settings;
-    }
+public record RecoveryRoutes(Lookup lookup, Recoveries recoveries, Settings settings) {
 
     public void addTo(EndpointTable table) {
         table.changeOrShow("recover/:host/:port", r -> recover(r, skipsProcesses(r)));
@@ -66,21 +49,10 @@ public final class RecoveryRoutes {
                 .thenCompose(answer -> answer);
     }
 
-    /** What a recovery of a primary would do now, be it dead or well. */
     private CompletionStage<Answer> show(InstanceKey failed, Optional<InstanceKey> candidate) {
-        Optional<ClusterView> cluster = lookup.view().clusterOf(failed);
-        boolean isPrimary = cluster.map(ClusterView::topology)
-                .filter(topology ->
-                        topology.heads().stream().anyMatch(m -> m.key().equals(failed)))
-                .isPresent();
-        if (!isPrimary) {
-            return CompletableFuture.completedFuture(Answer.error(
-                    failed + " is not the primary of a known cluster; the recovery of another server is not shown"));
-        }
-        return ports.recovery()
-                .takeovers()
-                .force(new TakeoverCommands.Forced(cluster.orElseThrow(), candidate, "recover", true, Optional.empty()))
-                .thenApply(told -> new TakeoverRoutes(ports, lookup, settings).answer(told, "recover"));
+        return recoveries
+                .preview(failed, candidate)
+                .thenApply(told -> new TakeoverRoutes(lookup, recoveries, settings).answer(told, "recover"));
     }
 
     /** A candidate that cannot be read is ignored, as it always was. */
@@ -98,8 +70,7 @@ public final class RecoveryRoutes {
 
     private CompletionStage<Answer> recover(
             ApiRequest request, InstanceKey failed, Optional<InstanceKey> candidate, boolean skipHooks) {
-        RecoveryCommands commands = ports.recovery().under(request.repeatable("recover " + failed));
-        return commands.recover(failed, candidate, skipHooks).handle((done, failure) -> {
+        return recoveries.recover(request, failed, candidate, skipHooks).handle((done, failure) -> {
             if (failure != null) {
                 Failures.passOn(failure);
                 return Answer.error(
@@ -113,14 +84,13 @@ public final class RecoveryRoutes {
 
     private CompletionStage<Answer> disable(ApiRequest request, boolean disabled) {
         String word = disabled ? "disabled" : "enabled";
-        return proposals.propose(
-                request,
-                new RecoveryChange.SetRecoveriesDisabled(disabled),
-                id -> Answer.ok("Global recoveries are " + word, Json.string(word)));
+        return recoveries
+                .setEnabled(request, !disabled)
+                .thenApply(state -> Answer.ok("Global recoveries are " + word, Json.string(word)));
     }
 
     private Answer check(ApiRequest request) {
-        String word = ports.log().state().recoveries().areDisabled() ? "disabled" : "enabled";
+        String word = lookup.fleet().state().recoveries().areDisabled() ? "disabled" : "enabled";
         return Answer.ok("Global recoveries are " + word, Json.string(word));
     }
 

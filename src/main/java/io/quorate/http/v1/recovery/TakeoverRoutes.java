@@ -12,11 +12,10 @@ import io.quorate.model.InstanceKey;
 import io.quorate.model.RecoveryRecord;
 import io.quorate.readmodel.ClusterView;
 import io.quorate.service.Failures;
-import io.quorate.service.port.Ports;
+import io.quorate.service.Recoveries;
 import io.quorate.service.port.TakeoverCommands.Asked;
 import io.quorate.service.port.TakeoverCommands.BrokenOff;
 import io.quorate.service.port.TakeoverCommands.Ended;
-import io.quorate.service.port.TakeoverCommands.Forced;
 import io.quorate.service.port.TakeoverCommands.Previewed;
 import io.quorate.service.port.TakeoverCommands.Refused;
 import io.quorate.service.port.TakeoverCommands.Told;
@@ -27,21 +26,11 @@ import java.util.concurrent.CompletionStage;
 import org.jspecify.annotations.Nullable;
 
 /** Replacing a primary that nobody has found dead: as planned, or by force. Each can be shown first. */
-public final class TakeoverRoutes {
+public record TakeoverRoutes(Lookup lookup, Recoveries recoveries, Settings settings) {
 
     private static final String BY_HINT = "/:clusterHint";
     private static final String BY_SERVER = "/:host/:port";
     private static final String TO = "/:designatedHost/:designatedPort";
-
-    private final Ports ports;
-    private final Lookup lookup;
-    private final Settings settings;
-
-    public TakeoverRoutes(Ports ports, Lookup lookup, Settings settings) {
-        this.ports = ports;
-        this.lookup = lookup;
-        this.settings = settings;
-    }
 
     public void addTo(EndpointTable table) {
         for (String cluster : new String[] {BY_HINT, BY_SERVER}) {
@@ -57,10 +46,8 @@ public final class TakeoverRoutes {
     private CompletionStage<Answer> takeOver(ApiRequest request, boolean isAuto) {
         ClusterView cluster = lookup.cluster(request);
         return designated(request)
-                .thenCompose(target -> ports.recovery()
-                        .under(request.repeatable("let a replica take over in " + cluster.alias()))
-                        .takeovers()
-                        .takeOver(new Asked(cluster, target, isAuto, isAuto, request.isDryRun(), request.planId())))
+                .thenCompose(target -> recoveries.takeOver(
+                        request, new Asked(cluster, target, isAuto, isAuto, request.isDryRun(), request.planId())))
                 .handle((told, failure) ->
                         answer(told, failure, isAuto ? "graceful-master-takeover-auto" : "graceful-master-takeover"));
     }
@@ -68,10 +55,7 @@ public final class TakeoverRoutes {
     private CompletionStage<Answer> force(ApiRequest request, String command) {
         ClusterView cluster = lookup.cluster(request);
         return designated(request)
-                .thenCompose(target -> ports.recovery()
-                        .under(request.repeatable("replace the primary of " + cluster.alias()))
-                        .takeovers()
-                        .force(new Forced(cluster, target, command, request.isDryRun(), request.planId())))
+                .thenCompose(target -> recoveries.force(request, cluster, target, request.planId()))
                 .handle((told, failure) -> answer(told, failure, command));
     }
 
@@ -117,7 +101,7 @@ public final class TakeoverRoutes {
 
     private Json.Body recovery(String uid) {
         RecoveryJson form = AuditRoutes.form(settings, lookup.now());
-        return ports.log()
+        return lookup.fleet()
                 .state()
                 .recoveries()
                 .recovery(uid)

@@ -1,5 +1,6 @@
 package io.quorate.http.v1.topology;
 
+import io.quorate.api.GoDuration;
 import io.quorate.api.HistoryText;
 import io.quorate.api.Json;
 import io.quorate.api.TopologyText;
@@ -9,7 +10,6 @@ import io.quorate.http.BadRequest;
 import io.quorate.http.Settings;
 import io.quorate.http.routing.EndpointTable;
 import io.quorate.http.v1.Lookup;
-import io.quorate.http.v1.Proposals;
 import io.quorate.http.v1.Rendering;
 import io.quorate.model.Member;
 import io.quorate.model.Topology;
@@ -18,8 +18,8 @@ import io.quorate.publishing.Primaries;
 import io.quorate.readmodel.ClusterView;
 import io.quorate.readmodel.ControlReplicas;
 import io.quorate.readmodel.FleetView;
-import io.quorate.service.Aliases;
-import io.quorate.statemachine.NoteChange;
+import io.quorate.service.Clusters;
+import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
@@ -27,24 +27,13 @@ import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
 
 /** Replication clusters: names, members, heads, and the tree as text. */
-public final class ClusterRoutes {
+public record ClusterRoutes(Lookup lookup, Rendering rendering, Clusters clusters, Settings settings) {
 
     /** The year 5138: later times have no meaning here, and some no form. */
     private static final long LATEST_SECONDS = 100_000_000_000L;
 
-    private final Lookup lookup;
-    private final Rendering rendering;
-    private final Proposals proposals;
-    private final Settings settings;
-
-    public ClusterRoutes(Lookup lookup, Rendering rendering, Proposals proposals, Settings settings) {
-        this.lookup = lookup;
-        this.rendering = rendering;
-        this.proposals = proposals;
-        this.settings = settings;
-    }
-
     public void addTo(EndpointTable table) {
+        table.change("snapshot-topologies", this::snapshot);
         table.read("clusters", this::names);
         table.read("clusters-info", this::infos);
         table.read("cluster/:clusterHint", r -> rendering.members(lookup.cluster(r)));
@@ -137,24 +126,15 @@ public final class ClusterRoutes {
 
     private CompletionStage<Answer> setAlias(ApiRequest request) {
         String alias = request.query("alias");
-        Aliases.objection(alias, settings.registering().keyPrefix()).ifPresent(why -> {
-            throw new BadRequest(why);
-        });
+
         String given = request.path("clusterName").strip();
         // A cluster that nobody has seen yet may be named beforehand, but only as it will be called.
         String name = lookup.find(given).map(ClusterView::name).orElse(given);
-        lookup.view()
-                .clusterByAlias(alias)
-                .filter(holder -> !alias.isEmpty() && !holder.name().equals(name))
-                .ifPresent(holder -> {
-                    throw new BadRequest("The alias '" + alias + "' belongs to " + holder.name()
-                            + "; give that one another first, or an empty one");
-                });
+
         String done = alias.isEmpty()
                 ? "Cluster " + name + " has no alias set by hand now; what its servers say holds"
                 : "Cluster " + name + " now has alias '" + alias + "'";
-        return proposals.propose(
-                request, new NoteChange.SetAliasOverride(name, alias), id -> Answer.ok(done, Json.nothing()));
+        return clusters.setAlias(request, name, alias).thenApply(state -> Answer.ok(done, Json.nothing()));
     }
 
     private Answer primaries(ApiRequest request) {
@@ -171,5 +151,13 @@ public final class ClusterRoutes {
                 .map(head -> rendering.instance(cluster, head))
                 .orElseThrow(
                         () -> new BadRequest("No masters found: no head of " + cluster.name() + " was ever reached"));
+    }
+
+    private CompletionStage<Answer> snapshot(ApiRequest request) {
+        Instant begun = lookup.now();
+        return clusters.snapshot(request, begun)
+                .thenApply(servers -> Answer.ok(
+                        "Topology Snapshot completed",
+                        Json.string("Took " + GoDuration.text(Duration.between(begun, lookup.now())))));
     }
 }

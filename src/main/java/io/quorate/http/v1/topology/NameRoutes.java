@@ -6,27 +6,16 @@ import io.quorate.http.Answer;
 import io.quorate.http.ApiRequest;
 import io.quorate.http.routing.EndpointTable;
 import io.quorate.http.v1.Lookup;
-import io.quorate.http.v1.Proposals;
 import io.quorate.service.Failures;
+import io.quorate.service.InstanceMetadata;
 import io.quorate.service.port.Ports;
-import io.quorate.statemachine.NoteChange;
 import java.time.Instant;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 
 /** Names of hosts: what they resolve to, and what to call them instead. */
-public final class NameRoutes {
-
-    private final Ports ports;
-    private final Lookup lookup;
-    private final Proposals proposals;
-
-    public NameRoutes(Ports ports, Lookup lookup, Proposals proposals) {
-        this.ports = ports;
-        this.lookup = lookup;
-        this.proposals = proposals;
-    }
+public record NameRoutes(Ports ports, Lookup lookup, InstanceMetadata instances) {
 
     public void addTo(EndpointTable table) {
         table.ask("resolve/:host/:port", this::resolve);
@@ -73,12 +62,9 @@ public final class NameRoutes {
     }
 
     private CompletionStage<Answer> rename(ApiRequest request, String name) {
-        return lookup.key(request)
-                .thenCompose(key -> proposals.propose(
-                        request,
-                        new NoteChange.SetUnresolvedName(key, name.strip()),
-                        id -> Answer.ok(
-                                name.isEmpty() ? "Name to use for " + key + " removed" : key + " is called " + name,
-                                KeyJson.of(key))));
+        return lookup.change(
+                request,
+                key -> instances.advertise(request, key, name),
+                key -> name.isEmpty() ? "Name to use for " + key + " removed" : key + " is called " + name);
     }
 }

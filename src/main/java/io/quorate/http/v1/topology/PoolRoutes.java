@@ -8,52 +8,26 @@ import io.quorate.http.BadRequest;
 import io.quorate.http.Settings;
 import io.quorate.http.routing.EndpointTable;
 import io.quorate.http.v1.Lookup;
-import io.quorate.http.v1.Proposals;
 import io.quorate.http.v1.Rendering;
-import io.quorate.model.Instance;
 import io.quorate.model.InstanceKey;
 import io.quorate.model.Member;
 import io.quorate.readmodel.ClusterView;
-import io.quorate.service.port.Ports;
-import io.quorate.statemachine.RegistrationChange;
+import io.quorate.service.Pools;
 import io.quorate.statemachine.Registrations.Pool;
-import java.time.Duration;
-import java.time.Instant;
-import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Comparator;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
-import java.util.NavigableSet;
 import java.util.Optional;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
-import java.util.TreeSet;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.stream.Stream;
 
 /** Servers that scripts name together, such as those behind one load balancer. */
-public final class PoolRoutes {
-
-    /** A longer list is no pool but a mistake, or worse. */
-    private static final int MOST_MEMBERS = 5_000;
-
-    private final Ports ports;
-    private final Lookup lookup;
-    private final Rendering rendering;
-    private final Proposals proposals;
-    private final Settings.Registering settings;
-
-    public PoolRoutes(Ports ports, Lookup lookup, Rendering rendering, Proposals proposals, Settings settings) {
-        this.ports = ports;
-        this.lookup = lookup;
-        this.rendering = rendering;
-        this.proposals = proposals;
-        this.settings = settings.registering();
-    }
+public record PoolRoutes(Lookup lookup, Rendering rendering, Pools pools, Settings settings) {
 
     public void addTo(EndpointTable table) {
         table.change("submit-pool-instances/:pool", this::submit);
@@ -70,40 +44,21 @@ public final class PoolRoutes {
         if (pool.isEmpty()) {
             throw new BadRequest("Empty pool: expected submit-pool-instances/name?instances=host:port,host");
         }
-        return members(request.query("instances")).thenCompose(members -> {
-            Instant now = lookup.now();
-            return proposals.propose(
-                    request,
-                    new RegistrationChange.SubmitPool(pool, members, now, now.plus(settings.poolExpiry())),
-                    id -> Answer.ok("Pool " + pool + " has " + members.size() + " instances", Json.string(pool)));
-        });
-    }
-
-    private CompletionStage<NavigableSet<InstanceKey>> members(String list) {
-        List<String> names = Arrays.stream(list.split(",", -1))
+        List<String> names = Arrays.stream(request.query("instances").split(",", -1))
                 .map(String::strip)
                 .filter(name -> !name.isEmpty())
                 .toList();
-        if (names.size() > MOST_MEMBERS) {
-            throw new BadRequest("A pool of " + names.size() + " instances; at most " + MOST_MEMBERS + " are taken");
-        }
-        List<CompletableFuture<InstanceKey>> keys = new ArrayList<>();
-        for (String name : names) {
-            keys.add(lookup.named(name, settings.completesPoolMembers()).toCompletableFuture());
-        }
-        return CompletableFuture.allOf(keys.toArray(CompletableFuture[]::new)).thenApply(all -> {
-            NavigableSet<InstanceKey> members = new TreeSet<>();
-            keys.forEach(key -> members.add(key.join()));
-            return members;
-        });
+        boolean fuzzy = settings.registering().completesPoolMembers();
+        return pools.submit(request, pool, names, name -> lookup.named(name, fuzzy))
+                .thenApply(done ->
+                        Answer.ok("Pool " + pool + " has " + done.members().size() + " instances", Json.string(pool)));
     }
 
     private Stream<Map.Entry<String, Pool>> pools(ApiRequest request) {
-        Instant now = lookup.now();
+
         Optional<String> wanted =
                 request.has("pool") ? Optional.of(request.path("pool").strip()) : Optional.empty();
-        return ports.log().state().registrations().pools().entrySet().stream()
-                .filter(pool -> now.isBefore(pool.getValue().expiresAt()))
+        return pools.active(lookup.fleet().state()).entrySet().stream()
                 .filter(pool -> wanted.map(pool.getKey()::equals).orElse(true));
     }
 
@@ -154,24 +109,12 @@ public final class PoolRoutes {
         return Answer.ok("Heuristic pool instances of cluster " + cluster.name(), Json.array(shown, rendering.shown()));
     }
 
-    /** A primary lags behind nobody; a replica that does not tell is left out, unless none tells. */
     private Answer lag(ApiRequest request) {
         ClusterView cluster = lookup.cluster(request);
-        List<Duration> lags = usable(request, cluster).stream()
-                .flatMap(member -> lag(member).stream())
-                .toList();
-        long most = lags.stream()
-                .mapToLong(Duration::toSeconds)
-                .max()
+        long most = Pools.lag(usable(request, cluster).stream())
                 .orElseThrow(() -> new BadRequest("No instances of a pool in cluster " + cluster.name()
                         + (request.has("pool") ? " and pool " + request.path("pool") : "")
                         + " whose lag is known"));
         return Answer.ok("Heuristic pool lag of cluster " + cluster.name() + ": " + most + "s", Json.number(most));
-    }
-
-    private static Optional<Duration> lag(Member member) {
-        return member.instance().filter(Instance::isReplica).isPresent()
-                ? member.lag().fold(Optional::of, Optional::empty)
-                : Optional.of(Duration.ZERO);
     }
 }

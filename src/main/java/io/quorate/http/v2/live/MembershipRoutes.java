@@ -14,14 +14,12 @@ import io.quorate.http.Answer;
 import io.quorate.http.ApiRequest;
 import io.quorate.http.BadRequest;
 import io.quorate.http.Bodies;
-import io.quorate.http.Rejected;
 import io.quorate.http.routing.EndpointTable;
 import io.quorate.http.routing.EndpointTable.Place;
 import io.quorate.log.Group;
-import io.quorate.log.GroupStatus.MemberStatus;
-import io.quorate.service.Failures;
 import io.quorate.service.LeadingSince;
-import io.quorate.service.Members;
+import io.quorate.service.Membership;
+import io.quorate.service.Rejected;
 import io.quorate.service.port.LocalMember;
 import java.io.IOException;
 import java.util.HashMap;
@@ -32,7 +30,7 @@ import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
 
 /** The group in our own terms, for {@code bin/quorate raft} and scripts. Any node can be asked. */
-public final class MembershipRoutes {
+public record MembershipRoutes(LocalMember seat, LeadingSince leading, ActorSystem<?> system) {
 
     private static final int LONGEST_BODY = 16 * 1024;
     private static final JsonFactory JSON = JsonFactory.builder()
@@ -40,18 +38,9 @@ public final class MembershipRoutes {
             .disable(JsonFactory.Feature.INTERN_FIELD_NAMES)
             .build();
 
-    private final LocalMember seat;
-    private final LeadingSince leading;
-    private final ActorSystem<?> system;
-
-    public MembershipRoutes(LocalMember seat, LeadingSince leading, ActorSystem<?> system) {
-        this.seat = seat;
-        this.leading = leading;
-        this.system = system;
-    }
-
     public void addTo(EndpointTable table) {
         Group group = seat.group();
+        Membership members = new Membership(seat);
         table.described(
                 HttpMethods.GET,
                 "v2/raft",
@@ -60,15 +49,15 @@ public final class MembershipRoutes {
                 r -> CompletableFuture.completedFuture(
                         Answer.bare(GroupJson.full(group.status(), seat.bind(), seat.advertise(), leading.since()))));
         change(table, HttpMethods.POST, "v2/raft/members", this::add);
-        change(table, HttpMethods.DELETE, "v2/raft/members/:id", r -> changed(member(r), group::remove, "removed"));
+        change(table, HttpMethods.DELETE, "v2/raft/members/:id", r -> changed(member(r), members::remove, "removed"));
         change(
                 table,
                 HttpMethods.POST,
                 "v2/raft/members/:id/promote",
-                r -> changed(member(r), group::promote, "made a voter"));
+                r -> changed(member(r), members::promote, "made a voter"));
         change(table, HttpMethods.POST, "v2/raft/members/:id/priority/:priority", r -> {
-            int priority = priority(r);
-            return changed(member(r), id -> group.prefer(id, priority), "given priority " + priority);
+            long priority = r.integer("priority");
+            return changed(member(r), id -> members.setPriority(id, priority), "given priority " + priority);
         });
         change(table, HttpMethods.POST, "v2/raft/transfer", r -> transfer(Optional.empty()));
         change(table, HttpMethods.POST, "v2/raft/transfer/:id", r -> transfer(Optional.of(member(r))));
@@ -107,66 +96,30 @@ public final class MembershipRoutes {
         return Answer.json(Wire.bytes(new GroupChanged(message, member, index)), message);
     }
 
-    private static int priority(ApiRequest request) {
-        long priority = request.integer("priority");
-        if (priority < 0 || priority > 100) {
-            throw new BadRequest("Invalid priority: '" + priority + "' is not between 0 and 100");
-        }
-        return (int) priority;
-    }
-
     private CompletionStage<Answer> transfer(Optional<String> to) {
-        return decided(
-                seat.group().transfer(to).thenApply(id -> said("Leader is " + id, Optional.of(id), Optional.empty())));
+        return new Membership(seat)
+                .transfer(to)
+                .thenApply(id -> said("Leader is " + id, Optional.of(id), Optional.empty()));
     }
 
     /** The id of the member that is meant: by its id, or its address, with or without the usual port. */
     private String member(ApiRequest request) {
-        String given = request.path("id");
-        return Members.named(seat.group().status(), given, seat.defaultPort())
-                .map(MemberStatus::id)
-                .orElse(given);
+        return new Membership(seat).id(request.path("id"));
     }
 
     private static CompletionStage<Answer> changed(
             String id, Function<String, CompletionStage<Void>> change, String what) {
-        return decided(change.apply(id)
-                .thenApply(done -> said("Member " + id + " " + what, Optional.of(id), Optional.empty())));
-    }
-
-    /** The group says no to what its present members do not allow. */
-    private static <T> CompletionStage<T> decided(CompletionStage<T> answer) {
-        return answer.exceptionallyCompose(thrown -> {
-            Throwable failure = Failures.cause(thrown);
-            return CompletableFuture.failedFuture(
-                    failure instanceof IllegalArgumentException
-                            ? new Rejected(ProblemCode.REFUSED_BY_STATE, Failures.sentence(failure))
-                            : failure);
-        });
-    }
-
-    /** What makes no sense to the group is the caller's mistake. */
-    public static <T> CompletionStage<T> refusable(CompletionStage<T> answer) {
-        return answer.exceptionally(thrown -> {
-            Throwable failure = Failures.cause(thrown);
-            if (failure instanceof IllegalArgumentException) {
-                throw new BadRequest(Failures.sentence(failure));
-            }
-            throw failure instanceof RuntimeException known ? known : new IllegalStateException(failure);
-        });
+        return change.apply(id).thenApply(done -> said("Member " + id + " " + what, Optional.of(id), Optional.empty()));
     }
 
     private CompletionStage<Answer> add(ApiRequest request) {
         return Bodies.read(request.http(), LONGEST_BODY, system).thenCompose(body -> {
             Map<String, String> given = strings(body.toArray());
-            String address = Members.withPort(required(given, "address"), seat.defaultPort());
-            String id = given.getOrDefault("id", address);
-            given.remove("id");
+            String address = required(given, "address");
             given.remove("address");
-            return decided(seat.group()
-                    .add(id, address, given)
-                    .thenApply(
-                            done -> said("Member " + id + " added as a learner", Optional.of(id), Optional.empty())));
+            return new Membership(seat)
+                    .add(Optional.ofNullable(given.remove("id")), address, given)
+                    .thenApply(id -> said("Member " + id + " added as a learner", Optional.of(id), Optional.empty()));
         });
     }
 

@@ -3,13 +3,13 @@ package io.quorate.http.v2.resources;
 import io.quorate.api.v2.AuditDocument;
 import io.quorate.http.v2.Call;
 import io.quorate.http.v2.Endpoint;
-import io.quorate.http.v2.Finding;
 import io.quorate.http.v2.Paging;
 import io.quorate.http.v2.Query;
 import io.quorate.http.v2.Reply;
 import io.quorate.log.ReplicatedLog;
 import io.quorate.model.AuditRecord;
 import io.quorate.model.InstanceKey;
+import io.quorate.service.FleetLookup;
 import java.util.List;
 import java.util.Optional;
 
@@ -19,11 +19,11 @@ final class AuditResource {
     private static final Query INSTANCE = Query.text("instance", "Only what was about that server.");
     private static final Query TYPE = Query.text("type", "Only changes of that kind.");
 
-    private final Finding finding;
+    private final FleetLookup fleet;
     private final ReplicatedLog log;
 
-    AuditResource(Finding finding, ReplicatedLog log) {
-        this.finding = finding;
+    AuditResource(FleetLookup fleet, ReplicatedLog log) {
+        this.fleet = fleet;
         this.log = log;
     }
 
@@ -35,8 +35,7 @@ final class AuditResource {
     }
 
     private Reply audit(Call call) {
-        Optional<InstanceKey> instance =
-                call.query(INSTANCE.name()).map(text -> finding.literal(INSTANCE.name(), text));
+        Optional<InstanceKey> instance = call.query(INSTANCE.name()).map(text -> fleet.literal(INSTANCE.name(), text));
         Optional<String> type = call.query(TYPE.name());
         List<AuditRecord> found = log.state().audits().records().stream()
                 .filter(record -> instance.isEmpty() || record.key().equals(instance))

@@ -11,22 +11,20 @@ import io.quorate.api.v2.SettingRequests.AdvertisedHostDocument;
 import io.quorate.api.v2.SettingRequests.CandidateDocument;
 import io.quorate.api.v2.SubmissionDocuments.BestCandidate;
 import io.quorate.api.v2.SubmissionDocuments.ExecutedPosition;
-import io.quorate.http.Rejected;
 import io.quorate.http.Settings;
 import io.quorate.http.v2.Call;
 import io.quorate.http.v2.Endpoint;
-import io.quorate.http.v2.Finding;
 import io.quorate.http.v2.Paging;
 import io.quorate.http.v2.Query;
 import io.quorate.http.v2.Reply;
 import io.quorate.model.BinlogCoordinates;
 import io.quorate.model.InstanceKey;
 import io.quorate.model.Member;
-import io.quorate.operations.plan.Situation;
 import io.quorate.operations.plan.move.Candidates;
-import io.quorate.operations.plan.move.Compatibility;
 import io.quorate.readmodel.ClusterView;
 import io.quorate.readmodel.ControlReplicas;
+import io.quorate.service.FleetLookup;
+import io.quorate.service.Rejected;
 import io.quorate.service.port.Ports;
 import java.time.Duration;
 import java.time.Instant;
@@ -51,12 +49,12 @@ final class CandidateResource {
     private static final long USUAL_SECONDS = 60;
     private static final long MOST_SECONDS = 600;
 
-    private final Finding finding;
+    private final FleetLookup fleet;
     private final Ports ports;
     private final Settings settings;
 
-    CandidateResource(Finding finding, Ports ports, Settings settings) {
-        this.finding = finding;
+    CandidateResource(FleetLookup fleet, Ports ports, Settings settings) {
+        this.fleet = fleet;
         this.ports = ports;
         this.settings = settings;
     }
@@ -88,13 +86,9 @@ final class CandidateResource {
     }
 
     private CompletionStage<Reply> candidate(Call call) {
-        return finding.instance(call).thenApply(found -> {
+        return fleet.instance(call.path("instance")).thenApply(found -> {
             InstanceKey key = found.member().key();
-            Situation situation = new Situation(
-                    Compatibility.merged(List.of(found.cluster().topology())),
-                    ports.operations().policy(),
-                    finding.now());
-            Candidates candidates = Candidates.of(situation, key);
+            Candidates candidates = Candidates.of(fleet.situation(key), key);
             return Reply.of(new BestCandidate(
                     key.toString(),
                     candidates.best().map(best -> best.key().toString()),
@@ -104,25 +98,23 @@ final class CandidateResource {
     }
 
     private CompletionStage<Reply> await(Call call) {
-        String file = call.query(FILE.name()).orElseThrow(() -> Call.wrong(FILE.name(), "", "the name of a file"));
-        long position =
-                call.number(POSITION.name()).orElseThrow(() -> Call.wrong(POSITION.name(), "", "a whole number"));
+        String file =
+                call.query(FILE.name()).orElseThrow(() -> Rejected.parameter(FILE.name(), "", "the name of a file"));
+        long position = call.number(POSITION.name())
+                .orElseThrow(() -> Rejected.parameter(POSITION.name(), "", "a whole number"));
         long seconds = Math.min(call.number(SECONDS.name()).orElse(USUAL_SECONDS), MOST_SECONDS);
-        return finding.instance(call).thenCompose(found -> {
+        return fleet.instance(call.path("instance")).thenCompose(found -> {
             InstanceKey key = found.member().key();
             return ports.operations()
                     .questions()
                     .awaitPosition(key, BinlogCoordinates.binary(file, position), Duration.ofSeconds(seconds))
-                    .thenApply(checked -> checked.value()
-                            .map(at -> Reply.of(new ExecutedPosition(key.toString(), at.file(), at.position())))
-                            .orElseThrow(() -> checked.refusal()
-                                    .map(OperationResource::rejected)
-                                    .orElseGet(() -> new Rejected(REFUSED, "there is no answer"))));
+                    .thenApply(Rejected::unwrap)
+                    .thenApply(at -> Reply.of(new ExecutedPosition(key.toString(), at.file(), at.position())));
         });
     }
 
     private Reply controlReplicas(Call call) {
-        ClusterView cluster = finding.cluster(call);
+        ClusterView cluster = fleet.cluster(call.path("cluster"));
         ControlReplicas replicas =
                 new ControlReplicas(cluster.topology(), settings.filters().hidesControlReplica());
         boolean isForRows = call.query(PURPOSE.name()).filter("rows"::equals).isPresent();
@@ -131,13 +123,13 @@ final class CandidateResource {
         return InstanceResource.list(
                 call,
                 settings,
-                finding.now(),
+                fleet.now(),
                 List.of(cluster),
                 found -> chosen.contains(found.member().key()));
     }
 
     private Reply rules(Call call) {
-        Instant now = finding.now();
+        Instant now = fleet.now();
         Duration life = settings.registering().candidateExpiry();
         List<CandidateDocument> rules = ports.log().state().notes().candidates().entrySet().stream()
                 .map(entry -> CandidateDocument.of(entry.getKey(), entry.getValue(), life))

@@ -6,36 +6,22 @@ import static io.quorate.api.v2.ProblemCode.UNKNOWN_CLUSTER;
 
 import io.quorate.api.v2.DowntimeRequest;
 import io.quorate.api.v2.NotesDocument.ClusterDowntimeDocument;
-import io.quorate.http.Rejected;
 import io.quorate.http.v2.Call;
-import io.quorate.http.v2.Changes;
 import io.quorate.http.v2.Endpoint;
-import io.quorate.http.v2.Finding;
 import io.quorate.http.v2.Reply;
 import io.quorate.http.v2.Texts;
-import io.quorate.model.ClusterDowntime;
 import io.quorate.readmodel.ClusterView;
-import io.quorate.service.port.Ports;
+import io.quorate.service.Downtimes;
+import io.quorate.service.FleetLookup;
+import io.quorate.service.Rejected;
 import io.quorate.statemachine.ClusterBook;
-import io.quorate.statemachine.ClusterChange.SetDowntime;
 import io.quorate.statemachine.ClusterState;
-import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletionStage;
 
 /** Downtimes of whole clusters. They hold whoever the primary is, and for servers that join later. */
-final class ClusterDowntimeResource {
-
-    private final Finding finding;
-    private final Changes changes;
-    private final Ports ports;
-
-    ClusterDowntimeResource(Finding finding, Changes changes, Ports ports) {
-        this.finding = finding;
-        this.changes = changes;
-        this.ports = ports;
-    }
+record ClusterDowntimeResource(FleetLookup fleet, Downtimes downtimes) {
 
     List<Endpoint> endpoints() {
         String downtime = "clusters/:cluster/downtime";
@@ -50,52 +36,35 @@ final class ClusterDowntimeResource {
                         .mayFail(UNKNOWN_CLUSTER, REFUSED_BY_STATE)
                         .canBeTried()
                         .conditional()
-                        .asks(this::begin),
+                        .asks(call -> set(call, Optional.of(Texts.period(call, fleet)))),
                 Endpoint.delete(downtime, "Ends it; its servers' own downtimes stay")
                         .answersNothing()
                         .mayFail(UNKNOWN_CLUSTER, REFUSED_BY_STATE)
                         .canBeTried()
                         .conditional()
-                        .asks(this::end));
+                        .asks(call -> set(call, Optional.empty())));
     }
 
     private Optional<ClusterDowntimeDocument> document(ClusterState state, ClusterView cluster) {
         return state.clusters()
                 .of(cluster.name())
                 .flatMap(ClusterBook.Entry::downtime)
-                .filter(downtime -> downtime.isActiveAt(finding.now()))
+                .filter(downtime -> downtime.isActiveAt(fleet.now()))
                 .map(ClusterDowntimeDocument::of);
     }
 
     private Reply shown(Call call) {
-        ClusterView cluster = finding.cluster(call);
-        return document(changes.state(), cluster)
+        ClusterView cluster = fleet.cluster(call.path("cluster"));
+        return document(fleet.state(), cluster)
                 .map(Reply::of)
                 .orElseThrow(() -> new Rejected(NOT_SET, "the cluster " + cluster.alias() + " has none"));
     }
 
-    private CompletionStage<Reply> begin(Call call) {
-        DowntimeRequest request = call.body(DowntimeRequest.class);
-        Instant now = finding.now();
-        ClusterDowntime downtime = new ClusterDowntime(
-                Texts.owner(request.owner(), call, ports.readModel().node().hostname()),
-                Texts.required("reason", request.reason()),
-                now,
-                Texts.end(request, now));
-        return set(call, Optional.of(downtime));
-    }
-
-    private CompletionStage<Reply> end(Call call) {
-        return set(call, Optional.empty());
-    }
-
-    private CompletionStage<Reply> set(Call call, Optional<ClusterDowntime> downtime) {
-        ClusterView cluster = finding.cluster(call);
-        call.requireUnchanged(document(changes.state(), cluster));
-        String id = cluster.id().orElseThrow(() -> new Rejected(REFUSED_BY_STATE, cluster.whyItHasNoId()));
-        return changes.make(
-                call,
-                new SetDowntime(id, downtime),
-                (state, number) -> document(state, cluster).map(Reply::of).orElseGet(Reply::nothing));
+    private CompletionStage<Reply> set(Call call, Optional<Downtimes.Period> downtime) {
+        ClusterView cluster = fleet.cluster(call.path("cluster"));
+        call.requireUnchanged(document(fleet.state(), cluster));
+        return downtimes
+                .setForCluster(call, cluster, downtime)
+                .thenApply(state -> document(state, cluster).map(Reply::of).orElseGet(Reply::nothing));
     }
 }

@@ -11,16 +11,16 @@ import io.quorate.api.v2.ClusterDocument;
 import io.quorate.api.v2.DiagnosisDocument;
 import io.quorate.api.v2.InstanceDocument;
 import io.quorate.api.v2.TopologyDocument;
-import io.quorate.http.Rejected;
 import io.quorate.http.Settings;
 import io.quorate.http.v2.Call;
 import io.quorate.http.v2.Endpoint;
-import io.quorate.http.v2.Finding;
 import io.quorate.http.v2.InstanceFilter;
 import io.quorate.http.v2.Paging;
 import io.quorate.http.v2.Query;
 import io.quorate.http.v2.Reply;
 import io.quorate.readmodel.ClusterView;
+import io.quorate.service.FleetLookup;
+import io.quorate.service.Rejected;
 import java.time.Instant;
 import java.time.OffsetDateTime;
 import java.time.format.DateTimeParseException;
@@ -36,11 +36,11 @@ final class ClusterResource {
     private static final Query AT =
             Query.text("at", "What was recorded last by then, as 2026-05-01T10:00:00Z; without it, what is seen now.");
 
-    private final Finding finding;
+    private final FleetLookup fleet;
     private final Settings settings;
 
-    ClusterResource(Finding finding, Settings settings) {
-        this.finding = finding;
+    ClusterResource(FleetLookup fleet, Settings settings) {
+        this.fleet = fleet;
         this.settings = settings;
     }
 
@@ -53,7 +53,7 @@ final class ClusterResource {
                 Endpoint.get("clusters/:cluster", "One cluster with its diagnoses")
                         .answers(ClusterDocument.class)
                         .mayFail(UNKNOWN_CLUSTER)
-                        .by(call -> Reply.of(document(finding.cluster(call)))),
+                        .by(call -> Reply.of(document(fleet.cluster(call.path("cluster"))))),
                 Endpoint.get("clusters/:cluster/instances", "Its servers, by key")
                         .takes(InstanceFilter.TAG, InstanceFilter.STATE, InstanceFilter.TEXT)
                         .answersPage(InstanceDocument.class)
@@ -71,10 +71,10 @@ final class ClusterResource {
                 Endpoint.get("clusters/:cluster/analysis", "What is diagnosed of its servers")
                         .answersPage(DiagnosisDocument.class)
                         .mayFail(UNKNOWN_CLUSTER)
-                        .by(call -> diagnoses(call, List.of(finding.cluster(call)))),
+                        .by(call -> diagnoses(call, List.of(fleet.cluster(call.path("cluster"))))),
                 Endpoint.get("analysis", "What is diagnosed, of all clusters")
                         .answersPage(DiagnosisDocument.class)
-                        .by(call -> diagnoses(call, List.copyOf(finding.view().clusters()))),
+                        .by(call -> diagnoses(call, List.copyOf(fleet.view().clusters()))),
                 Endpoint.get("analysis/changes", "How diagnoses have changed, by time, as this node saw it")
                         .answersPage(DiagnosisChange.class)
                         .by(this::changes),
@@ -88,7 +88,7 @@ final class ClusterResource {
                 cluster,
                 new ClusterDocument.Recovers(settings.recoversPrimary(cluster), settings.recoversIntermediate(cluster)),
                 settings.thresholds(),
-                finding.now());
+                fleet.now());
     }
 
     private Reply clusters(Call call) {
@@ -96,7 +96,7 @@ final class ClusterResource {
                 .<Predicate<ClusterDocument>>map(
                         health -> cluster -> cluster.health().equals(health))
                 .orElse(cluster -> true);
-        List<ClusterDocument> found = finding.view().clusters().stream()
+        List<ClusterDocument> found = fleet.view().clusters().stream()
                 .map(this::document)
                 .filter(wanted)
                 .toList();
@@ -107,25 +107,25 @@ final class ClusterResource {
         return InstanceResource.list(
                 call,
                 settings,
-                finding.now(),
-                List.of(finding.cluster(call)),
-                new InstanceFilter(settings, finding.now()).of(call));
+                fleet.now(),
+                List.of(fleet.cluster(call.path("cluster"))),
+                new InstanceFilter(settings, fleet.now()).of(call));
     }
 
     private Reply problems(Call call) {
         return InstanceResource.list(
                 call,
                 settings,
-                finding.now(),
-                List.of(finding.cluster(call)),
-                found -> ClusterDocument.isTroubled(found.member(), settings.thresholds(), finding.now())
+                fleet.now(),
+                List.of(fleet.cluster(call.path("cluster"))),
+                found -> ClusterDocument.isTroubled(found.member(), settings.thresholds(), fleet.now())
                         && !settings.filters()
                                 .hidesProblem()
                                 .test(found.member().key()));
     }
 
     private Reply changes(Call call) {
-        List<AnalysisChangelog.Entry> all = finding.view().clusters().stream()
+        List<AnalysisChangelog.Entry> all = fleet.view().clusters().stream()
                 .flatMap(cluster -> cluster.changelog().entries().stream())
                 .toList();
         return Paging.byName(call, all, entry -> entry.at() + " " + entry.key(), DiagnosisChange::of);
@@ -140,7 +140,7 @@ final class ClusterResource {
     }
 
     private TopologyDocument tree(Call call) {
-        ClusterView cluster = finding.cluster(call);
+        ClusterView cluster = fleet.cluster(call.path("cluster"));
         return call.query(AT.name()).map(text -> former(cluster, time(text))).orElseGet(() -> tree(cluster));
     }
 
@@ -148,12 +148,12 @@ final class ClusterResource {
         try {
             return OffsetDateTime.parse(text).toInstant();
         } catch (DateTimeParseException e) {
-            throw Call.wrong(AT.name(), text, "a time as 2026-05-01T10:00:00Z");
+            throw Rejected.parameter(AT.name(), text, "a time as 2026-05-01T10:00:00Z");
         }
     }
 
     private TopologyDocument former(ClusterView cluster, Instant then) {
-        return finding.view().state().topologies().at(then).stream()
+        return fleet.view().state().topologies().at(then).stream()
                 .map(snapshot ->
                         TopologyDocument.former(cluster.name(), snapshot.at(), snapshot.cluster(cluster.topology())))
                 .filter(document -> !document.links().isEmpty())
@@ -163,7 +163,7 @@ final class ClusterResource {
     }
 
     private TopologyDocument tree(ClusterView cluster) {
-        String text = new TopologyText(cluster.topology(), settings.thresholds(), finding.now()).plain();
+        String text = new TopologyText(cluster.topology(), settings.thresholds(), fleet.now()).plain();
         return TopologyDocument.of(cluster, text.lines().toList());
     }
 

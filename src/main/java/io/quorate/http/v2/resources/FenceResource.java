@@ -3,19 +3,17 @@ package io.quorate.http.v2.resources;
 import io.quorate.api.v2.FenceDocument;
 import io.quorate.api.v2.ProblemCode;
 import io.quorate.http.v2.Call;
-import io.quorate.http.v2.Changes;
 import io.quorate.http.v2.Endpoint;
-import io.quorate.http.v2.Finding;
 import io.quorate.http.v2.Paging;
 import io.quorate.http.v2.Reply;
 import io.quorate.model.ServerStatus;
-import io.quorate.operations.run.StatusWriter;
-import io.quorate.service.port.Ports;
+import io.quorate.service.FleetLookup;
+import io.quorate.service.Recoveries;
 import java.util.List;
 import java.util.concurrent.CompletionStage;
 
 /** Lists and releases fences. */
-record FenceResource(Finding finding, Changes changes, Ports ports) {
+record FenceResource(FleetLookup fleet, Recoveries recoveries) {
 
     List<Endpoint> endpoints() {
         return List.of(
@@ -33,7 +31,7 @@ record FenceResource(Finding finding, Changes changes, Ports ports) {
     }
 
     private Reply list(Call call) {
-        List<FenceDocument> fences = changes.state().recoveries().servers().all().stream()
+        List<FenceDocument> fences = fleet.state().recoveries().servers().all().stream()
                 .filter(ServerStatus::isFenced)
                 .map(FenceDocument::of)
                 .toList();
@@ -41,13 +39,8 @@ record FenceResource(Finding finding, Changes changes, Ports ports) {
     }
 
     private CompletionStage<Reply> release(Call call) {
-        return finding.key(call)
-                .thenCompose(key -> new StatusWriter(ports.log(), ports.clock())
-                        .release(key)
-                        .map(change -> changes.make(call, change, (state, id) -> Reply.nothing()))
-                        .orElseGet(() -> {
-                            finding.known(key);
-                            return changes.makeAll(call, List.of(), Reply.nothing());
-                        }));
+        return fleet.key(call.path("instance"))
+                .thenCompose(key -> recoveries.releaseFence(call, key))
+                .thenApply(done -> Reply.nothing());
     }
 }

@@ -4,13 +4,12 @@ import static io.quorate.api.v2.ProblemCode.UNRESOLVABLE_NAME;
 
 import io.quorate.api.v2.ResolvedHost;
 import io.quorate.api.v2.ResolvedHost.Reachability;
-import io.quorate.http.Rejected;
 import io.quorate.http.v2.Call;
 import io.quorate.http.v2.Endpoint;
-import io.quorate.http.v2.Failure;
-import io.quorate.http.v2.Finding;
 import io.quorate.http.v2.Paging;
 import io.quorate.http.v2.Reply;
+import io.quorate.service.Failures;
+import io.quorate.service.FleetLookup;
 import io.quorate.service.port.Ports;
 import java.util.List;
 import java.util.Map;
@@ -19,15 +18,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 
 /** What names of hosts stand for, as this node sees it. */
-final class HostnameResource {
-
-    private final Ports ports;
-    private final Finding finding;
-
-    HostnameResource(Ports ports, Finding finding) {
-        this.ports = ports;
-        this.finding = finding;
-    }
+record HostnameResource(Ports ports, FleetLookup fleet) {
 
     List<Endpoint> endpoints() {
         return List.of(
@@ -60,12 +51,7 @@ final class HostnameResource {
 
     private CompletionStage<Reply> name(Call call) {
         String name = call.path("host");
-        return ports.hostNames().resolve(name).handle((host, failure) -> {
-            if (failure != null) {
-                throw new Rejected(UNRESOLVABLE_NAME, "cannot resolve " + name + ": " + Failure.sentence(failure));
-            }
-            return Reply.of(new ResolvedHost(name, host));
-        });
+        return fleet.host(name).thenApply(host -> Reply.of(new ResolvedHost(name, host)));
     }
 
     private CompletionStage<Reply> clear(Call call) {
@@ -74,12 +60,12 @@ final class HostnameResource {
     }
 
     private CompletionStage<Reply> connect(Call call) {
-        return finding.key(call)
+        return fleet.key(call.path("instance"))
                 .thenCompose(key -> ports.hostNames()
                         .connect(key)
                         .handle((done, failure) -> Reply.of(new Reachability(
                                 key.toString(),
                                 failure == null,
-                                Optional.ofNullable(failure).map(Failure::sentence)))));
+                                Optional.ofNullable(failure).map(Failures::sentence)))));
     }
 }

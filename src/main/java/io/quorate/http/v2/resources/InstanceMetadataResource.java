@@ -7,38 +7,22 @@ import static io.quorate.api.v2.ProblemCode.UNRESOLVABLE_NAME;
 import io.quorate.api.v2.DowntimeRequest;
 import io.quorate.api.v2.NotesDocument.DowntimeDocument;
 import io.quorate.api.v2.NotesDocument.MaintenanceDocument;
-import io.quorate.http.Rejected;
 import io.quorate.http.v2.Call;
-import io.quorate.http.v2.Changes;
 import io.quorate.http.v2.Endpoint;
-import io.quorate.http.v2.Finding;
 import io.quorate.http.v2.Paging;
 import io.quorate.http.v2.Reply;
 import io.quorate.http.v2.Texts;
-import io.quorate.model.Downtime;
 import io.quorate.model.InstanceKey;
-import io.quorate.model.Maintenance;
-import io.quorate.service.port.Ports;
-import io.quorate.statemachine.ClusterState;
-import io.quorate.statemachine.NoteChange;
-import java.time.Instant;
+import io.quorate.service.Downtimes;
+import io.quorate.service.FleetLookup;
+import io.quorate.service.Rejected;
 import java.util.List;
 import java.util.Optional;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.function.Function;
 
 /** Downtimes and maintenances. They may be set on a server before it is watched. */
-final class InstanceMetadataResource {
-
-    private final Finding finding;
-    private final Changes changes;
-    private final Ports ports;
-
-    InstanceMetadataResource(Finding finding, Changes changes, Ports ports) {
-        this.finding = finding;
-        this.changes = changes;
-        this.ports = ports;
-    }
+record InstanceMetadataResource(FleetLookup fleet, Downtimes downtimes) {
 
     List<Endpoint> endpoints() {
         String downtime = "instances/:instance/downtime";
@@ -83,97 +67,48 @@ final class InstanceMetadataResource {
                         .by(this::maintenances));
     }
 
-    /** What is said of a server now. */
-    @FunctionalInterface
-    private interface Note<T> {
-        Optional<T> of(ClusterState state, InstanceKey key);
-    }
-
-    private <T> CompletionStage<Reply> shown(Call call, Note<T> note) {
-        return finding.key(call)
-                .thenApply(key -> note.of(changes.state(), key)
+    private <T> CompletionStage<Reply> shown(Call call, Function<InstanceKey, Optional<T>> current) {
+        return fleet.key(call.path("instance"))
+                .thenApply(key -> current.apply(key)
                         .map(Reply::of)
                         .orElseThrow(() -> new Rejected(NOT_SET, "there is none on " + key)));
     }
 
-    private Optional<DowntimeDocument> downtime(ClusterState state, InstanceKey key) {
-        return Optional.ofNullable(state.notes().downtimes().get(key))
-                .filter(downtime -> downtime.isActiveAt(finding.now()))
-                .map(DowntimeDocument::of);
+    private Optional<DowntimeDocument> downtime(InstanceKey key) {
+        return downtimes.downtime(fleet.state(), key).map(DowntimeDocument::of);
     }
 
-    private Optional<MaintenanceDocument> maintenance(ClusterState state, InstanceKey key) {
-        return active(state, key).map(MaintenanceDocument::of);
-    }
-
-    private Optional<Maintenance> active(ClusterState state, InstanceKey key) {
-        return Optional.ofNullable(state.notes().maintenances().get(key))
-                .filter(maintenance -> maintenance.isActiveAt(finding.now()));
-    }
-
-    private String node() {
-        return ports.readModel().node().hostname();
+    private Optional<MaintenanceDocument> maintenance(InstanceKey key) {
+        return downtimes.maintenance(fleet.state(), key).map(MaintenanceDocument::of);
     }
 
     private CompletionStage<Reply> beginDowntime(Call call) {
-        DowntimeRequest request = call.body(DowntimeRequest.class);
-        return finding.key(call).thenCompose(key -> {
-            call.requireUnchanged(downtime(changes.state(), key));
-            Instant now = finding.now();
-            Downtime downtime = new Downtime(
-                    key,
-                    Texts.owner(request.owner(), call, node()),
-                    Texts.required("reason", request.reason()),
-                    now,
-                    Texts.end(request, now));
-            return changes.make(
-                    call,
-                    new NoteChange.BeginDowntime(downtime),
-                    (state, id) -> Reply.of(downtime(state, key).orElseGet(() -> DowntimeDocument.of(downtime))));
-        });
+        Downtimes.Period period = Texts.period(call, fleet);
+        return call.unchangedInstance(fleet, this::downtime)
+                .thenCompose(key -> downtimes.begin(call, key, period))
+                .thenApply(begun -> Reply.of(DowntimeDocument.of(begun)));
     }
 
     private CompletionStage<Reply> endDowntime(Call call) {
-        return finding.key(call).thenCompose(key -> {
-            call.requireUnchanged(downtime(changes.state(), key));
-            return changes.make(call, new NoteChange.EndDowntime(key), (state, id) -> Reply.nothing());
-        });
+        return call.unchangedInstance(fleet, this::downtime)
+                .thenCompose(key -> downtimes.end(call, key))
+                .thenApply(done -> Reply.nothing());
     }
 
     private CompletionStage<Reply> beginMaintenance(Call call) {
-        DowntimeRequest request = call.body(DowntimeRequest.class);
-        return finding.key(call).thenCompose(key -> {
-            call.requireUnchanged(maintenance(changes.state(), key));
-            Instant now = finding.now();
-            Maintenance begun = new Maintenance(
-                    0,
-                    key,
-                    Texts.owner(request.owner(), call, node()),
-                    Texts.required("reason", request.reason()),
-                    now,
-                    Optional.of(Texts.end(request, now)));
-            return changes.make(
-                    call,
-                    new NoteChange.BeginMaintenance(key, begun.owner(), begun.reason(), now, begun.ends()),
-                    (state, id) -> Reply.of(maintenance(state, key).orElseGet(() -> MaintenanceDocument.of(begun))));
-        });
+        Downtimes.Period period = Texts.period(call, fleet);
+        return call.unchangedInstance(fleet, this::maintenance)
+                .thenCompose(key -> downtimes.beginMaintenance(call, key, period))
+                .thenApply(begun -> Reply.of(MaintenanceDocument.of(begun)));
     }
 
     private CompletionStage<Reply> endMaintenance(Call call) {
-        return finding.key(call).thenCompose(key -> {
-            call.requireUnchanged(maintenance(changes.state(), key));
-            return active(changes.state(), key)
-                    .map(held -> changes.make(
-                            call, new NoteChange.EndMaintenance(held.id()), (state, id) -> Reply.nothing()))
-                    .orElseGet(() -> CompletableFuture.completedFuture(Reply.nothing()));
-        });
+        return call.unchangedInstance(fleet, this::maintenance)
+                .thenCompose(key -> downtimes.endMaintenance(call, key))
+                .thenApply(done -> Reply.nothing());
     }
 
     private Reply maintenances(Call call) {
-        Instant now = finding.now();
-        List<Maintenance> active = changes.state().notes().maintenances().values().stream()
-                .filter(maintenance -> maintenance.isActiveAt(now))
-                .toList();
-        return Paging.byName(call, active, maintenance -> maintenance.key().toString(), MaintenanceDocument::of);
+        return Paging.byName(call, downtimes.maintenances(), lock -> lock.key().toString(), MaintenanceDocument::of);
     }
 }

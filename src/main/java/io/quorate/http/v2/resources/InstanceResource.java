@@ -8,13 +8,13 @@ import io.quorate.api.v2.InstanceDocument;
 import io.quorate.http.Settings;
 import io.quorate.http.v2.Call;
 import io.quorate.http.v2.Endpoint;
-import io.quorate.http.v2.Finding;
 import io.quorate.http.v2.InstanceFilter;
 import io.quorate.http.v2.Paging;
 import io.quorate.http.v2.Query;
 import io.quorate.http.v2.Reply;
 import io.quorate.model.InstanceKey;
 import io.quorate.readmodel.ClusterView;
+import io.quorate.service.FleetLookup;
 import java.time.Instant;
 import java.util.Collection;
 import java.util.Comparator;
@@ -29,11 +29,11 @@ final class InstanceResource {
 
     private static final Query CLUSTER = Query.text("cluster", "Servers of that cluster: its name, alias or a server.");
 
-    private final Finding finding;
+    private final FleetLookup fleet;
     private final Settings settings;
 
-    InstanceResource(Finding finding, Settings settings) {
-        this.finding = finding;
+    InstanceResource(FleetLookup fleet, Settings settings) {
+        this.fleet = fleet;
         this.settings = settings;
     }
 
@@ -55,10 +55,10 @@ final class InstanceResource {
     }
 
     private Reply instances(Call call) {
-        Optional<ClusterView> cluster = call.query(CLUSTER.name()).map(finding::cluster);
+        Optional<ClusterView> cluster = call.query(CLUSTER.name()).map(fleet::cluster);
         Collection<ClusterView> clusters = cluster.<Collection<ClusterView>>map(List::of)
-                .orElseGet(() -> finding.view().clusters());
-        return list(call, settings, finding.now(), clusters, new InstanceFilter(settings, finding.now()).of(call));
+                .orElseGet(() -> fleet.view().clusters());
+        return list(call, settings, fleet.now(), clusters, new InstanceFilter(settings, fleet.now()).of(call));
     }
 
     /** The wanted servers of those clusters, part by part; a server on its way between two clusters is shown once. */
@@ -67,8 +67,8 @@ final class InstanceResource {
             Settings settings,
             Instant now,
             Collection<ClusterView> clusters,
-            Predicate<Finding.Found> wanted) {
-        List<Finding.Found> found = clusters.stream()
+            Predicate<FleetLookup.Found> wanted) {
+        List<FleetLookup.Found> found = clusters.stream()
                 .flatMap(InstanceResource::members)
                 .filter(wanted)
                 .sorted(Comparator.comparing(one -> one.member().key()))
@@ -82,8 +82,8 @@ final class InstanceResource {
                 one -> InstanceDocument.of(one.cluster(), one.member(), settings.thresholds(), now));
     }
 
-    private static Stream<Finding.Found> members(ClusterView cluster) {
-        return cluster.topology().members().stream().map(member -> new Finding.Found(cluster, member));
+    private static Stream<FleetLookup.Found> members(ClusterView cluster) {
+        return cluster.topology().members().stream().map(member -> new FleetLookup.Found(cluster, member));
     }
 
     /** The last colon separates the port, also behind an IPv6 address. */
@@ -95,17 +95,17 @@ final class InstanceResource {
     }
 
     private CompletionStage<Reply> instance(Call call) {
-        return finding.instance(call)
+        return fleet.instance(call.path("instance"))
                 .thenApply(found -> Reply.of(
-                        InstanceDocument.of(found.cluster(), found.member(), settings.thresholds(), finding.now())));
+                        InstanceDocument.of(found.cluster(), found.member(), settings.thresholds(), fleet.now())));
     }
 
     private CompletionStage<Reply> replicas(Call call) {
-        return finding.instance(call)
+        return fleet.instance(call.path("instance"))
                 .thenApply(source -> list(
                         call,
                         settings,
-                        finding.now(),
+                        fleet.now(),
                         List.of(source.cluster()),
                         found -> found.member()
                                 .observation()

@@ -6,10 +6,8 @@ import static io.quorate.api.v2.ProblemCode.UNRESOLVABLE_NAME;
 
 import io.quorate.api.v2.AnswerDocuments.LoggedEventDocument;
 import io.quorate.api.v2.AnswerDocuments.Told;
-import io.quorate.http.Rejected;
 import io.quorate.http.v2.Call;
 import io.quorate.http.v2.Endpoint;
-import io.quorate.http.v2.Finding;
 import io.quorate.http.v2.Query;
 import io.quorate.http.v2.Reply;
 import io.quorate.model.BinlogCoordinates;
@@ -18,6 +16,8 @@ import io.quorate.model.InstanceKey;
 import io.quorate.operations.plan.Checked;
 import io.quorate.operations.query.LogQueries;
 import io.quorate.operations.query.LogQueries.Entry;
+import io.quorate.service.FleetLookup;
+import io.quorate.service.Rejected;
 import io.quorate.service.port.Ports;
 import java.util.List;
 import java.util.Optional;
@@ -34,11 +34,11 @@ final class LogResource {
     private static final Query POSITION = Query.number("position", "A position in that file.");
     private static final Query RELAY = Query.flag("relay", "In the relay logs, of two replicas of one source.");
 
-    private final Finding finding;
+    private final FleetLookup fleet;
     private final Ports ports;
 
-    LogResource(Finding finding, Ports ports) {
-        this.finding = finding;
+    LogResource(FleetLookup fleet, Ports ports) {
+        this.fleet = fleet;
         this.ports = ports;
     }
 
@@ -72,7 +72,7 @@ final class LogResource {
                 .answers(LoggedEventDocument.class)
                 .forWriters()
                 .mayFail(UNKNOWN_INSTANCE, UNRESOLVABLE_NAME, REFUSED)
-                .asks(call -> finding.instance(call).thenCompose(found -> {
+                .asks(call -> fleet.instance(call.path("instance")).thenCompose(found -> {
                     InstanceKey key = found.member().key();
                     return question.apply(call, key).thenApply(told(entry -> Reply.of(document(key, entry))));
                 }));
@@ -88,7 +88,7 @@ final class LogResource {
     }
 
     private static String needed(Call call, Query query) {
-        return call.query(query.name()).orElseThrow(() -> Call.wrong(query.name(), "", "a text"));
+        return call.query(query.name()).orElseThrow(() -> Rejected.parameter(query.name(), "", "a text"));
     }
 
     private CompletionStage<Reply> same(Call call) {
@@ -97,10 +97,10 @@ final class LogResource {
                 .map(file -> new BinlogCoordinates(
                         file,
                         call.number(POSITION.name())
-                                .orElseThrow(() -> Call.wrong(POSITION.name(), "", "a whole number")),
+                                .orElseThrow(() -> Rejected.parameter(POSITION.name(), "", "a whole number")),
                         isRelay ? Kind.RELAY_LOG : Kind.BINARY_LOG));
-        return finding.instance(call)
-                .thenCombine(finding.key(OTHER.name(), needed(call, OTHER)), (found, other) -> {
+        return fleet.instance(call.path("instance"))
+                .thenCombine(fleet.key(OTHER.name(), needed(call, OTHER)), (found, other) -> {
                     InstanceKey own = found.member().key();
                     return (isRelay
                                     ? logs().correlateRelayLogs(own, other, at)
@@ -118,7 +118,7 @@ final class LogResource {
         return checked -> checked.value()
                 .map(form)
                 .orElseThrow(() -> checked.refusal()
-                        .map(OperationResource::rejected)
+                        .map(Rejected::of)
                         .orElseGet(() -> new Rejected(REFUSED, "there is no answer")));
     }
 }

@@ -4,10 +4,10 @@ import io.quorate.api.v2.AnswerDocuments.ProbeDocument;
 import io.quorate.api.v2.NodeDocument;
 import io.quorate.http.v2.Call;
 import io.quorate.http.v2.Endpoint;
-import io.quorate.http.v2.Finding;
 import io.quorate.http.v2.Paging;
 import io.quorate.http.v2.Query;
 import io.quorate.http.v2.Reply;
+import io.quorate.service.FleetLookup;
 import io.quorate.service.port.Ports;
 import java.util.List;
 
@@ -19,11 +19,11 @@ final class NodeResource {
     private static final long MOST_SECONDS = 86_400;
 
     private final Ports ports;
-    private final Finding finding;
+    private final FleetLookup fleet;
 
-    NodeResource(Ports ports, Finding finding) {
+    NodeResource(Ports ports, FleetLookup fleet) {
         this.ports = ports;
-        this.finding = finding;
+        this.fleet = fleet;
     }
 
     List<Endpoint> endpoints() {
@@ -44,7 +44,7 @@ final class NodeResource {
         long seconds = Math.min(call.number(SECONDS.name()).orElse(USUAL_SECONDS), MOST_SECONDS);
         return Paging.byName(
                 call,
-                ports.readModel().probes().since(finding.now().minusSeconds(seconds)),
+                ports.readModel().probes().since(fleet.now().minusSeconds(seconds)),
                 sample -> sample.at() + " " + sample.key(),
                 ProbeDocument::of);
     }

@@ -2,7 +2,6 @@ package io.quorate.http.v2.resources;
 
 import static io.quorate.api.v2.ProblemCode.INTERNAL_ERROR;
 import static io.quorate.api.v2.ProblemCode.NOT_DONE;
-import static io.quorate.api.v2.ProblemCode.NO_LEADER;
 import static io.quorate.api.v2.ProblemCode.REFUSED;
 import static io.quorate.api.v2.ProblemCode.REFUSED_BY_STATE;
 import static io.quorate.api.v2.ProblemCode.UNKNOWN_INSTANCE;
@@ -13,38 +12,26 @@ import io.quorate.api.v2.OperationDocument.Left;
 import io.quorate.api.v2.OperationDocument.OperationRequest;
 import io.quorate.api.v2.OperationDocument.OutcomeDocument;
 import io.quorate.api.v2.OperationDocument.PlanDocument;
-import io.quorate.api.v2.ProblemCode;
-import io.quorate.http.Rejected;
 import io.quorate.http.v2.Call;
 import io.quorate.http.v2.Endpoint;
-import io.quorate.http.v2.Finding;
 import io.quorate.http.v2.OperationKind;
 import io.quorate.http.v2.OperationKinds;
 import io.quorate.http.v2.Paging;
 import io.quorate.http.v2.Reply;
-import io.quorate.http.v2.Texts;
 import io.quorate.model.InstanceKey;
 import io.quorate.operations.plan.Planned.Refusal;
-import io.quorate.operations.plan.RefusalCode;
 import io.quorate.operations.run.OperationReport;
 import io.quorate.operations.run.OperationReport.Concluded;
-import io.quorate.service.port.Ports;
+import io.quorate.service.FleetLookup;
+import io.quorate.service.Rejected;
+import io.quorate.service.Services;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 
 /** Operations on servers: which there are, showing what one would do, carrying it out. */
-final class OperationResource {
-
-    private final Finding finding;
-    private final Ports ports;
-
-    OperationResource(Finding finding, Ports ports) {
-        this.finding = finding;
-        this.ports = ports;
-    }
+record OperationResource(FleetLookup fleet, Services services) {
 
     List<Endpoint> endpoints() {
         return List.of(
@@ -67,19 +54,14 @@ final class OperationResource {
         OperationRequest request = call.body(OperationRequest.class);
         OperationKind kind = OperationKinds.named(request.operation());
         if (request.target().isPresent() && !kind.takesTarget()) {
-            throw Texts.body("target", "is given; " + kind.name() + " takes none");
+            throw Rejected.field("target", "is given; " + kind.name() + " takes none");
         }
-        CompletionStage<Optional<InstanceKey>> target = request.target()
-                .<CompletionStage<Optional<InstanceKey>>>map(
-                        text -> finding.key("target", text).thenApply(Optional::of))
-                .orElseGet(() -> CompletableFuture.completedFuture(Optional.empty()));
-        return finding.key("instance", request.instance())
+        CompletionStage<Optional<InstanceKey>> target = fleet.optionalKey("target", request.target());
+        return fleet.key("instance", request.instance())
                 .thenCombine(
                         target,
                         (key, other) -> kind.make(key, other, request.options().orElse(Map.of())))
-                .thenCompose(operation -> ports.operations()
-                        .run(new io.quorate.operations.run.OperationRequest(
-                                operation, call.user(), call.isTrial(), request.planId(), Optional.of(call.id()))))
+                .thenCompose(operation -> services.run(call, operation, request.planId()))
                 .thenApply(OperationResource::reply);
     }
 
@@ -88,7 +70,7 @@ final class OperationResource {
             throw rejected(report.operation().describe(), refused.refusal());
         }
         if (report instanceof OperationReport.Previewed previewed) {
-            return Reply.of(PlanDocument.of(previewed.preview())).with(Reply.TRIED, "true");
+            return Reply.of(PlanDocument.of(previewed.preview()));
         }
         if (report instanceof Concluded ended) {
             return ended(ended);
@@ -116,25 +98,6 @@ final class OperationResource {
     }
 
     private static Rejected rejected(String what, Refusal refusal) {
-        return rejected(new Refusal(refusal.code(), what + ": " + refusal.reason(), refusal.remedy()));
-    }
-
-    static Rejected rejected(Refusal refusal) {
-        ProblemCode code = code(refusal.code());
-        return new Rejected(
-                code,
-                refusal.code().word(),
-                refusal.reason(),
-                refusal.remedy().isEmpty() ? code.remedy() : refusal.remedy());
-    }
-
-    private static ProblemCode code(RefusalCode code) {
-        return switch (code) {
-            case UNKNOWN_SERVER -> UNKNOWN_INSTANCE;
-            case LOCKED, RECOVERY_RUNNING, TOPOLOGY_CHANGED -> REFUSED_BY_STATE;
-            case NOT_LEADING -> NO_LEADER;
-            case OUTCOME_UNKNOWN -> ProblemCode.OUTCOME_UNKNOWN;
-            default -> REFUSED;
-        };
+        return Rejected.of(new Refusal(refusal.code(), what + ": " + refusal.reason(), refusal.remedy()));
     }
 }

@@ -6,49 +6,27 @@ import static io.quorate.api.v2.ProblemCode.UNRESOLVABLE_NAME;
 
 import io.quorate.api.v2.PoolDocument;
 import io.quorate.api.v2.PoolDocument.PoolRequest;
-import io.quorate.http.Rejected;
-import io.quorate.http.Settings;
 import io.quorate.http.v2.Call;
-import io.quorate.http.v2.Changes;
 import io.quorate.http.v2.Endpoint;
-import io.quorate.http.v2.Finding;
 import io.quorate.http.v2.Paging;
 import io.quorate.http.v2.Reply;
 import io.quorate.http.v2.Texts;
 import io.quorate.model.InstanceKey;
-import io.quorate.model.Member;
 import io.quorate.readmodel.ClusterView;
+import io.quorate.service.FleetLookup;
+import io.quorate.service.Pools;
+import io.quorate.service.Rejected;
 import io.quorate.statemachine.ClusterState;
-import io.quorate.statemachine.RegistrationChange.SubmitPool;
 import io.quorate.statemachine.Registrations.Pool;
-import java.time.Instant;
-import java.util.ArrayList;
-import java.util.Collection;
 import java.util.List;
 import java.util.Map;
-import java.util.NavigableSet;
 import java.util.Objects;
 import java.util.Optional;
-import java.util.TreeSet;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Predicate;
 
 /** Servers that scripts name together. */
-final class PoolResource {
-
-    /** A longer list is no pool but a mistake, or worse. */
-    private static final int MOST_MEMBERS = 5_000;
-
-    private final Finding finding;
-    private final Changes changes;
-    private final Settings settings;
-
-    PoolResource(Finding finding, Changes changes, Settings settings) {
-        this.finding = finding;
-        this.changes = changes;
-        this.settings = settings;
-    }
+record PoolResource(FleetLookup fleet, Pools pools) {
 
     List<Endpoint> endpoints() {
         String pool = "pools/:pool";
@@ -59,7 +37,7 @@ final class PoolResource {
                 Endpoint.get(pool, "One pool")
                         .answers(PoolDocument.class)
                         .mayFail(NOT_SET)
-                        .by(call -> Reply.of(pool(changes.state(), call.path("pool"))
+                        .by(call -> Reply.of(pool(fleet.state(), call.path("pool"))
                                 .orElseThrow(
                                         () -> new Rejected(NOT_SET, "there is no pool '" + call.path("pool") + "'")))),
                 Endpoint.put(pool, "Sets the members of a pool, or renews its life")
@@ -79,23 +57,20 @@ final class PoolResource {
     }
 
     private Reply ofCluster(Call call) {
-        ClusterView cluster = finding.cluster(call);
+        ClusterView cluster = fleet.cluster(call.path("cluster"));
         return list(call, key -> cluster.member(key).isPresent());
     }
 
     private Reply list(Call call, Predicate<InstanceKey> shown) {
-        Instant now = finding.now();
-        List<PoolDocument> pools = changes.state().registrations().pools().entrySet().stream()
-                .filter(pool -> now.isBefore(pool.getValue().expiresAt()))
+        List<PoolDocument> found = pools.active(fleet.state()).entrySet().stream()
                 .map(pool -> document(pool, shown))
                 .filter(pool -> !pool.instances().isEmpty())
                 .toList();
-        return Paging.byName(call, pools, PoolDocument::name, pool -> pool);
+        return Paging.byName(call, found, PoolDocument::name, pool -> pool);
     }
 
     private Optional<PoolDocument> pool(ClusterState state, String name) {
-        return Optional.ofNullable(state.registrations().pools().get(name))
-                .filter(pool -> finding.now().isBefore(pool.expiresAt()))
+        return Optional.ofNullable(pools.active(state).get(name))
                 .map(pool -> document(Map.entry(name, pool), key -> true));
     }
 
@@ -107,45 +82,23 @@ final class PoolResource {
                 members.stream().map(InstanceKey::toString).toList(),
                 pool.getValue().registeredAt(),
                 pool.getValue().expiresAt(),
-                lag(members));
-    }
-
-    /** A primary lags behind nobody; a replica that does not tell is left out. */
-    private Optional<Long> lag(Collection<InstanceKey> members) {
-        return members.stream()
-                .flatMap(key -> finding.view().member(key).stream())
-                .filter(Member::isLastCheckValid)
-                .flatMap(member -> (member.isReplica() ? member.lag().seconds() : Optional.of(0L)).stream())
-                .max(Long::compare);
+                Pools.lag(members.stream().flatMap(key -> fleet.view().member(key).stream())));
     }
 
     private CompletionStage<Reply> put(Call call) {
         String name = Texts.required("pool", call.path("pool"));
         List<String> given = call.body(PoolRequest.class).instances();
-        if (given.isEmpty() || given.size() > MOST_MEMBERS) {
-            throw Texts.body("instances", "has " + given.size() + " servers; expected 1 to " + MOST_MEMBERS);
+        if (given.isEmpty()) {
+            throw Rejected.field("instances", "is empty; expected at least one server");
         }
         if (given.stream().anyMatch(Objects::isNull)) {
-            throw Texts.body("instances", "has an element that is null; expected host:port");
+            throw Rejected.field("instances", "has an element that is null; expected host:port");
         }
-        List<CompletableFuture<InstanceKey>> keys = new ArrayList<>();
-        given.forEach(text -> keys.add(finding.key("instances", text).toCompletableFuture()));
-        return CompletableFuture.allOf(keys.toArray(CompletableFuture[]::new)).thenCompose(all -> {
-            NavigableSet<InstanceKey> members = new TreeSet<>();
-            keys.forEach(key -> members.add(key.join()));
-            Instant now = finding.now();
-            Instant until = now.plus(settings.registering().poolExpiry());
-            return changes.make(
-                    call,
-                    new SubmitPool(name, members, now, until),
-                    (state, id) -> Reply.of(pool(state, name)
-                            .orElseGet(() -> document(Map.entry(name, new Pool(members, now, until)), key -> true))));
-        });
+        return pools.submit(call, name, given, text -> fleet.key("instances", text))
+                .thenApply(pool -> Reply.of(document(Map.entry(name, pool), key -> true)));
     }
 
     private CompletionStage<Reply> remove(Call call) {
-        Instant now = finding.now();
-        return changes.make(
-                call, new SubmitPool(call.path("pool"), new TreeSet<>(), now, now), (state, id) -> Reply.nothing());
+        return pools.submit(call, call.path("pool"), List.of(), fleet::key).thenApply(done -> Reply.nothing());
     }
 }

@@ -6,10 +6,8 @@ import static io.quorate.api.v2.ProblemCode.UNRESOLVABLE_NAME;
 
 import io.quorate.api.v2.OwnTransactionDocument;
 import io.quorate.api.v2.QuarantinedDocument;
-import io.quorate.http.Rejected;
 import io.quorate.http.v2.Call;
 import io.quorate.http.v2.Endpoint;
-import io.quorate.http.v2.Finding;
 import io.quorate.http.v2.Paging;
 import io.quorate.http.v2.Reply;
 import io.quorate.model.BinlogCoordinates;
@@ -19,6 +17,8 @@ import io.quorate.model.gtid.GtidSet;
 import io.quorate.model.gtid.OracleGtidSet;
 import io.quorate.operations.query.ServerQueries.Scripts;
 import io.quorate.readmodel.Quarantined;
+import io.quorate.service.FleetLookup;
+import io.quorate.service.Rejected;
 import io.quorate.service.port.Ports;
 import java.util.List;
 import java.util.Optional;
@@ -28,11 +28,11 @@ import java.util.concurrent.CompletionStage;
 /** Servers that came back after a recovery with transactions of their own, and what these are. */
 final class QuarantineResource {
 
-    private final Finding finding;
+    private final FleetLookup fleet;
     private final Ports ports;
 
-    QuarantineResource(Finding finding, Ports ports) {
-        this.finding = finding;
+    QuarantineResource(FleetLookup fleet, Ports ports) {
+        this.fleet = fleet;
         this.ports = ports;
     }
 
@@ -51,7 +51,7 @@ final class QuarantineResource {
     }
 
     private Reply quarantined(Call call) {
-        List<QuarantinedDocument> found = Quarantined.of(finding.view()).stream()
+        List<QuarantinedDocument> found = Quarantined.of(fleet.view()).stream()
                 .map(QuarantinedDocument::of)
                 .toList();
         return Paging.byName(call, found, QuarantinedDocument::instance, document -> document);
@@ -60,18 +60,15 @@ final class QuarantineResource {
     private CompletionStage<Reply> transactions(Call call) {
         int limit = Paging.limit(call);
         Optional<BinlogCoordinates> from = Paging.goingOn(call, QuarantineResource::place);
-        return finding.instance(call).thenCompose(found -> {
+        return fleet.instance(call.path("instance")).thenCompose(found -> {
             OracleGtidSet own = own(found.member());
             return own.isEmpty()
                     ? CompletableFuture.completedFuture(Paging.part(call, List.of(), 0, Optional.empty()))
                     : ports.operations()
                             .questions()
                             .transactions(found.member().key(), own, from, limit)
-                            .thenApply(checked -> checked.value()
-                                    .map(scripts -> reply(call, scripts, own.count()))
-                                    .orElseThrow(() -> checked.refusal()
-                                            .map(OperationResource::rejected)
-                                            .orElseGet(() -> new Rejected(REFUSED, "there is no answer"))));
+                            .thenApply(Rejected::unwrap)
+                            .thenApply(scripts -> reply(call, scripts, own.count()));
         });
     }
 
@@ -85,7 +82,7 @@ final class QuarantineResource {
 
     /** What its successor lacks, if a recovery left it behind; else what its source lacks. */
     private OracleGtidSet own(Member member) {
-        return Quarantined.of(finding.view()).stream()
+        return Quarantined.of(fleet.view()).stream()
                 .filter(q -> q.key().equals(member.key()))
                 .map(Quarantined::own)
                 .findFirst()

@@ -5,12 +5,12 @@ import static io.quorate.api.v2.ProblemCode.UNKNOWN_CLUSTER;
 import io.quorate.api.v2.ReadinessDocument;
 import io.quorate.api.v2.ReadinessDocument.FleetReadiness;
 import io.quorate.api.v2.WhyDocument;
-import io.quorate.http.Rejected;
 import io.quorate.http.v2.Call;
 import io.quorate.http.v2.Endpoint;
-import io.quorate.http.v2.Finding;
 import io.quorate.http.v2.Reply;
 import io.quorate.readmodel.ClusterView;
+import io.quorate.service.FleetLookup;
+import io.quorate.service.Rejected;
 import io.quorate.service.port.Ports;
 import io.quorate.service.port.ReadinessQueries;
 import java.util.List;
@@ -20,11 +20,11 @@ import java.util.function.BiFunction;
 /** Whether clusters would be recovered, and why not. */
 final class ReadinessResource {
 
-    private final Finding finding;
+    private final FleetLookup fleet;
     private final Ports ports;
 
-    ReadinessResource(Finding finding, Ports ports) {
-        this.finding = finding;
+    ReadinessResource(FleetLookup fleet, Ports ports) {
+        this.fleet = fleet;
         this.ports = ports;
     }
 
@@ -32,7 +32,7 @@ final class ReadinessResource {
         return List.of(
                 Endpoint.get("readiness", "Whether each cluster would survive its primary, worst first")
                         .answers(FleetReadiness.class)
-                        .by(call -> Reply.of(ports.recovery().foresight().readiness(finding.view()))),
+                        .by(call -> Reply.of(ports.recovery().foresight().readiness(fleet.view()))),
                 Endpoint.get("clusters/:cluster/readiness", "What would happen if its primary died now")
                         .answers(ReadinessDocument.class)
                         .mayFail(UNKNOWN_CLUSTER)
@@ -44,7 +44,7 @@ final class ReadinessResource {
     }
 
     private Reply of(Call call, BiFunction<ReadinessQueries, ClusterView, Optional<?>> question) {
-        ClusterView cluster = finding.cluster(call);
+        ClusterView cluster = fleet.cluster(call.path("cluster"));
         return question.apply(ports.recovery().foresight(), cluster)
                 .map(Reply::of)
                 .orElseThrow(() -> new Rejected(UNKNOWN_CLUSTER, "this node watches no servers (quorate kv)"));

@@ -12,10 +12,8 @@ import io.quorate.api.v2.RecoveryDocument.DetectionDocument;
 import io.quorate.api.v2.RecoveryDocument.StepDocument;
 import io.quorate.api.v2.SettingRequests.Recovered;
 import io.quorate.api.v2.SettingRequests.RecoveryRequest;
-import io.quorate.http.Rejected;
 import io.quorate.http.v2.Call;
 import io.quorate.http.v2.Endpoint;
-import io.quorate.http.v2.Finding;
 import io.quorate.http.v2.Paging;
 import io.quorate.http.v2.Query;
 import io.quorate.http.v2.Reply;
@@ -26,17 +24,18 @@ import io.quorate.model.RecoveryRecord;
 import io.quorate.readmodel.BlockedRecovery;
 import io.quorate.readmodel.ClusterRecoveries;
 import io.quorate.readmodel.ClusterView;
-import io.quorate.service.port.Ports;
+import io.quorate.service.FleetLookup;
+import io.quorate.service.Recoveries;
+import io.quorate.service.Rejected;
 import io.quorate.statemachine.RecoveryHistory;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Predicate;
 
 /** Failures and what was done about them, newest first; and recovering on request. */
-final class RecoveryResource {
+record RecoveryResource(FleetLookup fleet, Recoveries recoveries) {
 
     private static final Query CLUSTER =
             Query.text("cluster", "Those of a cluster: its name or alias, now or at that time.");
@@ -50,14 +49,6 @@ final class RecoveryResource {
             "active",
             "successful",
             "failed");
-
-    private final Finding finding;
-    private final Ports ports;
-
-    RecoveryResource(Finding finding, Ports ports) {
-        this.finding = finding;
-        this.ports = ports;
-    }
 
     List<Endpoint> endpoints() {
         return List.of(
@@ -99,14 +90,11 @@ final class RecoveryResource {
     }
 
     private RecoveryHistory history() {
-        return ports.log().state().recoveries();
+        return fleet.state().recoveries();
     }
 
     private RecoveryRecord recovery(Call call) {
-        String uid = call.path("uid");
-        return history()
-                .recovery(uid)
-                .orElseThrow(() -> new Rejected(UNKNOWN_RECOVERY, "no recovery has the uid '" + uid + "'"));
+        return FleetLookup.recovery(fleet.state(), call.path("uid"));
     }
 
     private Reply recoveries(Call call) {
@@ -115,14 +103,14 @@ final class RecoveryResource {
     }
 
     private Reply ofCluster(Call call) {
-        ClusterView cluster = finding.cluster(call);
+        ClusterView cluster = fleet.cluster(call.path("cluster"));
         ClusterRecoveries own = ClusterRecoveries.of(
                 cluster.topology(), cluster.alias(), history().recoveries());
         return list(call, recovery -> own.include(recovery.id(), recovery.failure()));
     }
 
     private Reply list(Call call, Predicate<RecoveryRecord> wanted) {
-        Instant now = finding.now();
+        Instant now = fleet.now();
         Optional<String> state = call.query(STATE.name());
         Optional<Boolean> acknowledged = call.query(ACKNOWLEDGED.name()).map("true"::equals);
         List<RecoveryRecord> found = history().recoveries().stream()
@@ -152,11 +140,10 @@ final class RecoveryResource {
 
     private Concern concern(Call call) {
         Optional<String> cluster = call.query(CLUSTER.name());
-        Optional<ClusterRecoveries> present = cluster.flatMap(finding::find)
+        Optional<ClusterRecoveries> present = cluster.flatMap(fleet::find)
                 .map(view -> ClusterRecoveries.of(
                         view.topology(), view.alias(), history().recoveries()));
-        Optional<InstanceKey> instance =
-                call.query(INSTANCE.name()).map(text -> finding.literal(INSTANCE.name(), text));
+        Optional<InstanceKey> instance = call.query(INSTANCE.name()).map(text -> fleet.literal(INSTANCE.name(), text));
         return (id, failure, successor) -> {
             boolean isOfCluster = cluster.isEmpty()
                     || wasCalled(failure, cluster.get())
@@ -183,7 +170,7 @@ final class RecoveryResource {
     private Reply blocked(Call call) {
         return Paging.byName(
                 call,
-                finding.view().blockedRecoveries(finding.now()),
+                fleet.view().blockedRecoveries(fleet.now()),
                 (BlockedRecovery blocked) -> blocked.failed().toString(),
                 BlockedDocument::of);
     }
@@ -207,16 +194,12 @@ final class RecoveryResource {
 
     private CompletionStage<Reply> recover(Call call) {
         RecoveryRequest request = call.body(RecoveryRequest.class);
-        CompletionStage<Optional<InstanceKey>> candidate = request.candidate()
-                .<CompletionStage<Optional<InstanceKey>>>map(
-                        text -> finding.key("candidate", text).thenApply(Optional::of))
-                .orElseGet(() -> CompletableFuture.completedFuture(Optional.empty()));
-        return finding.key("instance", request.instance())
+        CompletionStage<Optional<InstanceKey>> candidate = fleet.optionalKey("candidate", request.candidate());
+        return fleet.key("instance", request.instance())
                 .thenCombine(
                         candidate,
-                        (failed, promoted) -> ports.recovery()
-                                .under(call.repeatable("recover " + failed))
-                                .recover(failed, promoted, request.skipHooks().orElse(false)))
+                        (failed, promoted) -> recoveries.recover(
+                                call, failed, promoted, request.skipHooks().orElse(false)))
                 .thenCompose(done -> done)
                 .thenApply(done -> done.promoted()
                         .map(key -> Reply.of(new Recovered(key.toString(), done.message())))

@@ -6,10 +6,8 @@ import static io.quorate.api.v2.ProblemCode.UNRESOLVABLE_NAME;
 
 import io.quorate.api.v2.AnswerDocuments.Compatible;
 import io.quorate.api.v2.AnswerDocuments.Told;
-import io.quorate.http.Rejected;
 import io.quorate.http.v2.Call;
 import io.quorate.http.v2.Endpoint;
-import io.quorate.http.v2.Finding;
 import io.quorate.http.v2.Query;
 import io.quorate.http.v2.Reply;
 import io.quorate.model.InstanceKey;
@@ -17,11 +15,12 @@ import io.quorate.operations.plan.Checked;
 import io.quorate.operations.plan.Planned.Refusal;
 import io.quorate.operations.plan.Situation;
 import io.quorate.operations.plan.move.Compatibility;
+import io.quorate.service.FleetLookup;
+import io.quorate.service.Rejected;
 import io.quorate.service.port.Ports;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletionStage;
-import java.util.stream.Stream;
 
 /** What operators want to know before they have something done. */
 final class ServerQueryResource {
@@ -30,11 +29,11 @@ final class ServerQueryResource {
     private static final Query BY_GTID = Query.flag("byGtid", "By global transaction ids and by nothing else.");
     private static final Query STATEMENT = Query.text("statement", "What to do while replication is stopped.");
 
-    private final Finding finding;
+    private final FleetLookup fleet;
     private final Ports ports;
 
-    ServerQueryResource(Finding finding, Ports ports) {
-        this.finding = finding;
+    ServerQueryResource(FleetLookup fleet, Ports ports) {
+        this.fleet = fleet;
         this.ports = ports;
     }
 
@@ -48,7 +47,7 @@ final class ServerQueryResource {
                 Endpoint.get("instances/:instance/errant-logs", "Its binary logs that hold errant transactions")
                         .answers(Told.class)
                         .mayFail(UNKNOWN_INSTANCE, UNRESOLVABLE_NAME, REFUSED)
-                        .asks(call -> finding.instance(call)
+                        .asks(call -> fleet.instance(call.path("instance"))
                                 .thenCompose(found -> told(
                                         found,
                                         ports.operations()
@@ -60,7 +59,7 @@ final class ServerQueryResource {
                         .takes(STATEMENT)
                         .answers(Told.class)
                         .mayFail(UNKNOWN_INSTANCE, UNRESOLVABLE_NAME, REFUSED)
-                        .asks(call -> finding.instance(call)
+                        .asks(call -> fleet.instance(call.path("instance"))
                                 .thenCompose(found -> told(
                                         found,
                                         ports.operations()
@@ -71,26 +70,16 @@ final class ServerQueryResource {
                                                                 .orElse(""))))));
     }
 
-    private static CompletionStage<Reply> told(Finding.Found found, CompletionStage<Checked<List<String>>> answer) {
-        return answer.thenApply(checked -> checked.value()
-                .map(lines -> Reply.of(new Told(found.member().key().toString(), lines)))
-                .orElseThrow(() -> checked.refusal()
-                        .map(OperationResource::rejected)
-                        .orElseGet(() -> new Rejected(REFUSED, "there is no answer"))));
+    private static CompletionStage<Reply> told(FleetLookup.Found found, CompletionStage<Checked<List<String>>> answer) {
+        return answer.thenApply(Rejected::unwrap)
+                .thenApply(lines -> Reply.of(new Told(found.member().key().toString(), lines)));
     }
 
     private CompletionStage<Reply> compatibility(Call call) {
-        String source = call.query(SOURCE.name()).orElseThrow(() -> Call.wrong(SOURCE.name(), "", "host:port"));
-        return finding.instance(call).thenCombine(finding.key(SOURCE.name(), source), (found, key) -> {
+        String source = call.query(SOURCE.name()).orElseThrow(() -> Rejected.parameter(SOURCE.name(), "", "host:port"));
+        return fleet.instance(call.path("instance")).thenCombine(fleet.key(SOURCE.name(), source), (found, key) -> {
             InstanceKey own = found.member().key();
-            Finding.Found other = finding.known(key);
-            Situation situation = new Situation(
-                    Compatibility.merged(Stream.of(found, other)
-                            .map(one -> one.cluster().topology())
-                            .distinct()
-                            .toList()),
-                    ports.operations().policy(),
-                    finding.now());
+            Situation situation = fleet.situation(own, fleet.known(key).member().key());
             Optional<Refusal> objection = Compatibility.objection(situation, own, key, call.isSet(BY_GTID.name()));
             return Reply.of(new Compatible(
                     own.toString(),

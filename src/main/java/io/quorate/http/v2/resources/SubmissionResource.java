@@ -11,51 +11,31 @@ import io.quorate.api.v2.SubmissionDocuments.DomainInstance;
 import io.quorate.api.v2.SubmissionDocuments.HostAttributeDocument;
 import io.quorate.api.v2.SubmissionDocuments.HostAttributeRequest;
 import io.quorate.api.v2.SubmissionDocuments.TopologySnapshotDocument;
-import io.quorate.http.Rejected;
-import io.quorate.http.Settings;
 import io.quorate.http.auth.TokenGenerator;
 import io.quorate.http.v2.Call;
-import io.quorate.http.v2.Changes;
 import io.quorate.http.v2.Endpoint;
-import io.quorate.http.v2.Finding;
 import io.quorate.http.v2.Paging;
 import io.quorate.http.v2.Query;
 import io.quorate.http.v2.Reply;
 import io.quorate.http.v2.Texts;
-import io.quorate.model.Instance;
-import io.quorate.model.InstanceKey;
-import io.quorate.model.Member;
 import io.quorate.readmodel.ClusterView;
-import io.quorate.readmodel.TopologyRecorder;
+import io.quorate.service.FleetLookup;
+import io.quorate.service.Rejected;
+import io.quorate.service.Services;
 import io.quorate.statemachine.RegistrationChange.GenerateAccessToken;
-import io.quorate.statemachine.RegistrationChange.PutHostAttribute;
-import io.quorate.statemachine.Registrations;
 import io.quorate.statemachine.Registrations.HostAttribute;
-import io.quorate.statemachine.TopologyChange.RecordTopologies;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
-import java.util.TreeMap;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Predicate;
 
 /** What scripts leave with a node: attributes of hosts, access tokens, records of all topologies. */
-final class SubmissionResource {
+record SubmissionResource(FleetLookup fleet, Services services, TokenGenerator fresh) {
 
     private static final Query NAME = Query.text("name", "Attributes of that name.");
     private static final Query CONTAINS = Query.text("contains", "Attributes whose value contains this.");
-
-    private final Finding finding;
-    private final Changes changes;
-    private final TokenGenerator fresh;
-
-    SubmissionResource(Finding finding, Changes changes, Settings settings) {
-        this.finding = finding;
-        this.changes = changes;
-        this.fresh = new TokenGenerator(settings);
-    }
 
     List<Endpoint> endpoints() {
         String domain = "clusters/:cluster/domain-instance";
@@ -98,7 +78,7 @@ final class SubmissionResource {
         Optional<String> name = call.query(NAME.name());
         String contained = call.query(CONTAINS.name()).orElse("");
         List<HostAttributeDocument> found = new ArrayList<>();
-        changes.state().registrations().hostAttributes().forEach((host, all) -> {
+        fleet.state().registrations().hostAttributes().forEach((host, all) -> {
             if (hosts.test(host)) {
                 all.forEach((attribute, value) -> found.add(document(host, attribute, value)));
             }
@@ -117,53 +97,26 @@ final class SubmissionResource {
         String name = Texts.required("attribute", call.path("attribute"));
         String value =
                 Texts.required("value", call.body(HostAttributeRequest.class).value());
-        Instant now = finding.now();
-        return changes.make(
-                call,
-                new PutHostAttribute(host, name, value, now),
-                (state, id) -> Reply.of(document(host, name, new HostAttribute(value, now))));
+        return services.instances()
+                .putAttribute(call, host, name, value)
+                .thenApply(attribute -> Reply.of(document(host, name, attribute)));
     }
 
     // ---- domains
 
-    private static String domain(ClusterView cluster) {
-        if (cluster.domain().isEmpty()) {
-            throw new Rejected(
-                    REFUSED,
-                    "cluster " + cluster.name() + " has no known domain",
-                    "Set DetectClusterDomainQuery in the configuration.");
-        }
-        return cluster.domain();
-    }
-
     private Reply domainInstance(Call call) {
-        ClusterView cluster = finding.cluster(call);
-        String domain = domain(cluster);
-        Map<String, HostAttribute> noted =
-                changes.state().registrations().hostAttributes().getOrDefault(Registrations.NO_HOST, new TreeMap<>());
-        return Optional.ofNullable(noted.get(domain))
-                .map(attribute -> Reply.of(new DomainInstance(cluster.name(), domain, attribute.value())))
-                .orElseThrow(() -> new Rejected(NOT_SET, "no server is noted for " + domain));
+        ClusterView cluster = fleet.cluster(call.path("cluster"));
+        return services.clusters()
+                .domainInstance(cluster)
+                .map(server -> Reply.of(new DomainInstance(cluster.name(), cluster.domain(), server)))
+                .orElseThrow(() -> new Rejected(NOT_SET, "no server is recorded for " + cluster.domain()));
     }
 
     private CompletionStage<Reply> setDomainInstance(Call call) {
-        ClusterView cluster = finding.cluster(call);
-        String domain = domain(cluster);
-        List<InstanceKey> writable = cluster.topology().heads().stream()
-                .filter(head -> !head.instance().map(Instance::isReadOnly).orElse(true))
-                .map(Member::key)
-                .toList();
-        if (writable.size() != 1) {
-            throw new Rejected(
-                    REFUSED_BY_STATE,
-                    "cluster " + cluster.name() + " has " + writable.size()
-                            + " primaries that take writes, expected exactly one: " + writable);
-        }
-        String head = writable.get(0).toString();
-        return changes.make(
-                call,
-                new PutHostAttribute(Registrations.NO_HOST, domain, head, finding.now()),
-                (state, id) -> Reply.of(new DomainInstance(cluster.name(), domain, head)));
+        ClusterView cluster = fleet.cluster(call.path("cluster"));
+        return services.clusters()
+                .setDomainInstance(call, cluster)
+                .thenApply(key -> Reply.of(new DomainInstance(cluster.name(), cluster.domain(), key.toString())));
     }
 
     // ---- tokens and records
@@ -172,14 +125,13 @@ final class SubmissionResource {
         AccessTokenRequest request = call.body(AccessTokenRequest.class);
         String owner = Texts.required("owner", request.owner());
         if (owner.length() > TokenGenerator.LONGEST_NAME) {
-            throw Texts.body(
+            throw Rejected.field(
                     "owner", "has " + owner.length() + " characters; expected 1 to " + TokenGenerator.LONGEST_NAME);
         }
-        GenerateAccessToken token = fresh.of(owner, request.isReentrant().orElse(false), finding.now());
-        return changes.makeAnew(
-                call,
-                token,
-                (state, id) -> Reply.of(new AccessTokenDocument(
+        GenerateAccessToken token = fresh.of(owner, request.isReentrant().orElse(false), fleet.now());
+        return services.changes()
+                .proposeAgain(call, token)
+                .thenApply(id -> Reply.of(new AccessTokenDocument(
                                 token.publicToken(),
                                 owner,
                                 token.usableUntil(),
@@ -188,12 +140,10 @@ final class SubmissionResource {
     }
 
     private CompletionStage<Reply> record(Call call) {
-        Instant now = finding.now();
-        List<RecordTopologies> all = TopologyRecorder.changes(finding.view(), now);
-        int servers = all.stream()
-                .mapToInt(change -> change.snapshot().servers().size())
-                .sum();
-        return changes.makeAll(
-                call, all, Reply.of(new TopologySnapshotDocument(now, servers)).withStatus(201));
+        Instant now = fleet.now();
+        return services.clusters()
+                .snapshot(call, now)
+                .thenApply(servers ->
+                        Reply.of(new TopologySnapshotDocument(now, servers)).withStatus(201));
     }
 }

@@ -6,60 +6,48 @@ import static io.quorate.api.v2.ProblemCode.UNRESOLVABLE_NAME;
 import io.quorate.api.v2.SettingRequests.Affected;
 import io.quorate.api.v2.SettingRequests.TagDocument;
 import io.quorate.api.v2.SettingRequests.TagRequest;
-import io.quorate.http.Rejected;
 import io.quorate.http.v2.Call;
-import io.quorate.http.v2.Changes;
 import io.quorate.http.v2.Endpoint;
-import io.quorate.http.v2.Finding;
 import io.quorate.http.v2.Paging;
 import io.quorate.http.v2.Query;
 import io.quorate.http.v2.Reply;
-import io.quorate.http.v2.Texts;
 import io.quorate.model.InstanceKey;
-import io.quorate.statemachine.ClusterState;
-import io.quorate.statemachine.NoteChange;
+import io.quorate.service.FleetLookup;
+import io.quorate.service.Rejected;
+import io.quorate.service.TagSelector;
+import io.quorate.service.Tags;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
-import java.util.TreeMap;
 import java.util.concurrent.CompletionStage;
 import java.util.regex.Pattern;
 
 /** Tags on servers. They may be set before a server is watched. */
-final class TagResource {
+record TagResource(FleetLookup fleet, Tags tags) {
 
     private static final Query VALUE = Query.text("value", "Only where it has that value.");
 
     /** What a filter can name. */
     private static final Pattern NAME = Pattern.compile("[^\\s=,~!]{1,128}");
 
-    private final Finding finding;
-    private final Changes changes;
-
-    TagResource(Finding finding, Changes changes) {
-        this.finding = finding;
-        this.changes = changes;
-    }
-
     List<Endpoint> endpoints() {
-        String tags = "instances/:instance/tags";
+        String path = "instances/:instance/tags";
         return List.of(
-                Endpoint.get(tags, "Its tags, by name")
+                Endpoint.get(path, "Its tags, by name")
                         .answersPage(TagDocument.class)
                         .mayFail(UNRESOLVABLE_NAME)
-                        .asks(this::tags),
-                Endpoint.get(tags + "/:tag", "One of its tags")
+                        .asks(this::list),
+                Endpoint.get(path + "/:tag", "One of its tags")
                         .answers(TagDocument.class)
                         .mayFail(NOT_SET, UNRESOLVABLE_NAME)
                         .asks(this::tag),
-                Endpoint.put(tags + "/:tag", "Sets or replaces a tag")
+                Endpoint.put(path + "/:tag", "Sets or replaces a tag")
                         .takes(TagRequest.class)
                         .answers(TagDocument.class)
                         .mayFail(UNRESOLVABLE_NAME)
                         .canBeTried()
                         .conditional()
                         .asks(this::put),
-                Endpoint.delete(tags + "/:tag", "Removes a tag; nothing happens when there is none")
+                Endpoint.delete(path + "/:tag", "Removes a tag; nothing happens when there is none")
                         .answersNothing()
                         .mayFail(UNRESOLVABLE_NAME)
                         .canBeTried()
@@ -72,17 +60,13 @@ final class TagResource {
                         .asks(this::removeEverywhere));
     }
 
-    private static Map<String, String> of(ClusterState state, InstanceKey key) {
-        return state.notes().tags().getOrDefault(key, new TreeMap<>());
+    private Optional<TagDocument> tag(InstanceKey key, String name) {
+        return Optional.ofNullable(tags.of(key).get(name)).map(value -> new TagDocument(key.toString(), name, value));
     }
 
-    private static Optional<TagDocument> tag(ClusterState state, InstanceKey key, String name) {
-        return Optional.ofNullable(of(state, key).get(name)).map(value -> new TagDocument(key.toString(), name, value));
-    }
-
-    private CompletionStage<Reply> tags(Call call) {
-        return finding.key(call).thenApply(key -> {
-            List<TagDocument> all = of(changes.state(), key).entrySet().stream()
+    private CompletionStage<Reply> list(Call call) {
+        return fleet.key(call.path("instance")).thenApply(key -> {
+            List<TagDocument> all = tags.of(key).entrySet().stream()
                     .map(tag -> new TagDocument(key.toString(), tag.getKey(), tag.getValue()))
                     .toList();
             return Paging.byName(call, all, TagDocument::name, tag -> tag);
@@ -91,8 +75,8 @@ final class TagResource {
 
     private CompletionStage<Reply> tag(Call call) {
         String name = call.path("tag");
-        return finding.key(call)
-                .thenApply(key -> tag(changes.state(), key, name)
+        return fleet.key(call.path("instance"))
+                .thenApply(key -> tag(key, name)
                         .map(Reply::of)
                         .orElseThrow(() -> new Rejected(NOT_SET, key + " has no tag '" + name + "'")));
     }
@@ -100,44 +84,32 @@ final class TagResource {
     private CompletionStage<Reply> put(Call call) {
         String name = call.path("tag");
         if (!NAME.matcher(name).matches()) {
-            throw Call.wrong("tag", name, "1 to 128 characters without blanks and none of = , ~ !");
+            throw Rejected.parameter("tag", name, "1 to 128 characters without blanks and none of = , ~ !");
         }
         String value = call.body(TagRequest.class).value().strip();
         if (value.length() > 1_024) {
-            throw Texts.body("value", "has " + value.length() + " characters; expected at most 1024");
+            throw Rejected.field("value", "has " + value.length() + " characters; expected at most 1024");
         }
-        return finding.key(call).thenCompose(key -> {
-            call.requireUnchanged(tag(changes.state(), key, name));
-            return changes.make(
-                    call,
-                    new NoteChange.PutTag(key, name, value),
-                    (state, id) -> Reply.of(new TagDocument(key.toString(), name, value)));
+        return fleet.key(call.path("instance")).thenCompose(key -> {
+            call.requireUnchanged(tag(key, name));
+            return tags.put(call, key, name, value)
+                    .thenApply(state -> Reply.of(new TagDocument(key.toString(), name, value)));
         });
     }
 
     private CompletionStage<Reply> remove(Call call) {
         String name = call.path("tag");
-        return finding.key(call).thenCompose(key -> {
-            call.requireUnchanged(tag(changes.state(), key, name));
-            return changes.make(call, new NoteChange.DeleteTag(key, name), (state, id) -> Reply.nothing());
-        });
+        return call.unchangedInstance(fleet, key -> tag(key, name))
+                .thenCompose(key -> tags.remove(call, key, name))
+                .thenApply(done -> Reply.nothing());
     }
 
     private CompletionStage<Reply> removeEverywhere(Call call) {
         String name = call.path("tag");
         Optional<String> value = call.query(VALUE.name());
-        List<InstanceKey> carriers = changes.state().notes().tags().entrySet().stream()
-                .filter(entry -> entry.getValue().containsKey(name))
-                .filter(entry ->
-                        value.isEmpty() || value.get().equals(entry.getValue().get(name)))
-                .map(Map.Entry::getKey)
-                .toList();
-        return changes.makeAll(
-                call,
-                carriers.stream()
-                        .map(key -> new NoteChange.DeleteTag(key, name))
-                        .toList(),
-                Reply.of(new Affected(
+        TagSelector tag = new TagSelector(name, value.orElse(""), value.isPresent(), false);
+        return tags.removeMatching(call, tag, key -> true)
+                .thenApply(carriers -> Reply.of(new Affected(
                         carriers.stream().map(InstanceKey::toString).toList())));
     }
 }

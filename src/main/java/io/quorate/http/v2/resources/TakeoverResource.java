@@ -12,40 +12,27 @@ import io.quorate.api.v2.ProblemCode;
 import io.quorate.api.v2.TakeoverDocument;
 import io.quorate.api.v2.TakeoverDocument.FailoverRequest;
 import io.quorate.api.v2.TakeoverDocument.TakeoverRequest;
-import io.quorate.http.Rejected;
 import io.quorate.http.v2.Call;
 import io.quorate.http.v2.Endpoint;
-import io.quorate.http.v2.Finding;
 import io.quorate.http.v2.Reply;
-import io.quorate.model.InstanceKey;
 import io.quorate.operations.plan.Planned.Refusal;
 import io.quorate.operations.plan.RefusalCode;
 import io.quorate.readmodel.ClusterView;
-import io.quorate.service.port.Ports;
-import io.quorate.service.port.TakeoverCommands;
+import io.quorate.service.FleetLookup;
+import io.quorate.service.Recoveries;
+import io.quorate.service.Rejected;
 import io.quorate.service.port.TakeoverCommands.Asked;
 import io.quorate.service.port.TakeoverCommands.BrokenOff;
 import io.quorate.service.port.TakeoverCommands.Ended;
-import io.quorate.service.port.TakeoverCommands.Forced;
 import io.quorate.service.port.TakeoverCommands.Previewed;
 import io.quorate.service.port.TakeoverCommands.Refused;
 import io.quorate.service.port.TakeoverCommands.Told;
 import java.util.List;
-import java.util.Optional;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.stream.Collectors;
 
 /** Replacing the primary of a cluster, as planned or by force; each can be shown first. */
-final class TakeoverResource {
-
-    private final Finding finding;
-    private final Ports ports;
-
-    TakeoverResource(Finding finding, Ports ports) {
-        this.finding = finding;
-        this.ports = ports;
-    }
+record TakeoverResource(FleetLookup fleet, Recoveries recoveries) {
 
     List<Endpoint> endpoints() {
         return List.of(
@@ -65,39 +52,29 @@ final class TakeoverResource {
                         .asks(this::failOver));
     }
 
-    private TakeoverCommands takeovers(Call call, String what) {
-        return ports.recovery().under(call.repeatable(what)).takeovers();
-    }
-
     private CompletionStage<Reply> takeOver(Call call) {
-        ClusterView cluster = finding.cluster(call);
+        ClusterView cluster = fleet.cluster(call.path("cluster"));
         TakeoverRequest request = call.body(TakeoverRequest.class);
-        return target(request.target())
-                .thenCompose(target -> takeovers(call, "let a replica take over in " + cluster.alias())
-                        .takeOver(new Asked(
+        return fleet.optionalKey("target", request.target())
+                .thenCompose(target -> recoveries.takeOver(
+                        call,
+                        new Asked(
                                 cluster,
                                 target,
                                 true,
                                 !request.leaveStopped().orElse(false),
-                                call.isTrial(),
+                                call.isDryRun(),
                                 request.planId())))
                 .thenApply(TakeoverResource::reply);
     }
 
     private CompletionStage<Reply> failOver(Call call) {
-        ClusterView cluster = finding.cluster(call);
+        ClusterView cluster = fleet.cluster(call.path("cluster"));
         FailoverRequest request = call.body(FailoverRequest.class);
-        String command = request.target().isPresent() ? "force-master-takeover" : "force-master-failover";
-        return target(request.target())
-                .thenCompose(target -> takeovers(call, "replace the primary of " + cluster.alias())
-                        .force(new Forced(cluster, target, command, call.isTrial(), request.planId())))
-                .thenApply(TakeoverResource::reply);
-    }
 
-    private CompletionStage<Optional<InstanceKey>> target(Optional<String> text) {
-        return text.<CompletionStage<Optional<InstanceKey>>>map(
-                        t -> finding.key("target", t).thenApply(Optional::of))
-                .orElseGet(() -> CompletableFuture.completedFuture(Optional.empty()));
+        return fleet.optionalKey("target", request.target())
+                .thenCompose(target -> recoveries.force(call, cluster, target, request.planId()))
+                .thenApply(TakeoverResource::reply);
     }
 
     static Reply reply(Told told) {
@@ -105,7 +82,7 @@ final class TakeoverResource {
             throw rejected(refused);
         }
         if (told instanceof Previewed previewed) {
-            return Reply.of(PlanDocument.of(previewed.preview())).with(Reply.TRIED, "true");
+            return Reply.of(PlanDocument.of(previewed.preview()));
         }
         if (told instanceof BrokenOff off) {
             throw new Rejected(NOT_RECOVERED, "broken off: " + off.reason());

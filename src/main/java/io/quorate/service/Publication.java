@@ -1,6 +1,6 @@
-package io.quorate.http.v2;
+package io.quorate.service;
 
-import io.quorate.http.Settings;
+import io.quorate.api.v2.ProblemCode;
 import io.quorate.model.Instance;
 import io.quorate.model.InstanceKey;
 import io.quorate.model.Member;
@@ -24,60 +24,41 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Supplier;
 
-/**
- * What is published of the heads of clusters in the key-value store, for proxies and scripts; from there it is carried
- * into the stores outside.
- */
-public final class Publication {
+/** Publishes the primaries of clusters in the key-value store, from which they are copied to external stores. */
+public record Publication(FleetLookup fleet, Changes changes, HostNames hostNames, String keyPrefix) {
 
-    private final HostNames hostNames;
-    private final Supplier<ClusterState> state;
-    private final String prefix;
+    /** The entries written for this many writable primaries. */
+    public record Pairs(int primaries, Map<String, String> pairs) {}
 
-    /** @param state as applied here */
-    public Publication(HostNames hostNames, Supplier<ClusterState> state, Settings settings) {
-        this.hostNames = hostNames;
-        this.state = state;
-        this.prefix = settings.registering().keyPrefix().replaceAll("/+$", "") + "/";
-    }
-
-    /**
-     * What there is to publish.
-     *
-     * @param heads how many clusters have a head that takes writes
-     * @param change what is to be agreed on; it takes no effect where somebody published meanwhile
-     * @param objection why it must not be published; empty when it may
-     */
-    public record Pairs(int heads, Map<String, String> pairs, WriteKeyValues change, Optional<String> objection) {}
-
-    /** @param clusters asked for after the state was read */
-    public CompletionStage<Pairs> of(Supplier<Collection<ClusterView>> clusters) {
-        // The state first: what a recovery publishes while heads are looked for is newer than what is found.
-        ClusterState before = state.get();
+    /** Refused while a recovery runs, or if a primary was published in the meantime. */
+    public CompletionStage<Pairs> publish(Requester by, Supplier<Collection<ClusterView>> clusters) {
+        // The state first: what a recovery publishes during the lookup is newer than its result.
+        ClusterState before = fleet.state();
         List<CompletableFuture<Map<String, String>>> found = new ArrayList<>();
         List<Condition> unchanged = new ArrayList<>();
         TreeSet<String> stale = new TreeSet<>();
-        Optional<String> busy = Optional.empty();
+
         for (ClusterView cluster : clusters.get()) {
             Optional<InstanceKey> head = writableHead(cluster);
             if (head.isPresent()) {
-                busy = busy.or(() -> running(cluster, before));
-                String base = prefix + cluster.alias();
+                running(cluster, before).ifPresent(Publication::refuse);
+                String base = keyPrefix.replaceAll("/+$", "") + "/" + cluster.alias();
                 found.add(PrimaryEntries.of(hostNames, base, head.get()).toCompletableFuture());
                 unchanged.add(Condition.version(base, before.keyValues().version(base)));
                 stale.addAll(PrimaryEntries.partsOf(base));
             }
         }
-        Optional<String> objection = busy;
-        return CompletableFuture.allOf(found.toArray(CompletableFuture[]::new)).thenApply(all -> {
+
+        return CompletableFuture.allOf(found.toArray(CompletableFuture[]::new)).thenCompose(all -> {
             Map<String, String> pairs = new LinkedHashMap<>();
             found.forEach(some -> pairs.putAll(some.join()));
             stale.removeAll(pairs.keySet());
-            return new Pairs(
-                    found.size(),
-                    pairs,
-                    new WriteKeyValues(unchanged, new TreeMap<>(pairs), stale),
-                    objection.or(() -> problem(pairs)));
+            problem(pairs).ifPresent(Publication::refuse);
+            Pairs result = new Pairs(found.size(), pairs);
+            return pairs.isEmpty()
+                    ? CompletableFuture.completedFuture(result)
+                    : changes.propose(by, new WriteKeyValues(unchanged, new TreeMap<>(pairs), stale))
+                            .thenApply(state -> result);
         });
     }
 
@@ -105,5 +86,9 @@ public final class Publication {
                 .filter(Member::isLastCheckValid)
                 .filter(head -> !head.instance().map(Instance::isReadOnly).orElse(true))
                 .map(Member::key);
+    }
+
+    private static void refuse(String reason) {
+        throw new Rejected(ProblemCode.REFUSED, "Cannot publish: " + reason);
     }
 }

@@ -1,0 +1,71 @@
+package io.quorate.service;
+
+import io.quorate.api.v2.ProblemCode;
+import io.quorate.model.InstanceKey;
+import io.quorate.model.RecoveryRecord;
+import io.quorate.readmodel.ClusterRecoveries;
+import io.quorate.statemachine.RecoveryChange.Acknowledge;
+import io.quorate.statemachine.RecoveryChange.Acknowledge.Scope;
+import java.util.List;
+import java.util.concurrent.CompletionStage;
+
+/** Acknowledges recoveries, so that they no longer block the next one. Numeric results count the acknowledged. */
+public record Acknowledgements(FleetLookup fleet, Changes changes) {
+
+    /** Who acknowledges, and why. */
+    public record Note(String owner, String comment) {
+        public Note {
+            if (comment.isBlank()) {
+                throw Rejected.field("comment", "is empty; give the reason for the acknowledgement");
+            }
+        }
+    }
+
+    /** Refuses an unknown or running recovery. */
+    public CompletionStage<RecoveryRecord> recovery(Requester by, String uid, Note note) {
+        RecoveryRecord recovery = FleetLookup.recovery(fleet.state(), uid);
+        if (recovery.isRunning()) {
+            throw new Rejected(
+                    ProblemCode.REFUSED_BY_STATE,
+                    "the recovery of " + recovery.failure().key() + " is still running");
+        }
+        return changes.propose(by, change(new Scope(Scope.Kind.UID, recovery.uid()), note))
+                .thenApply(state -> FleetLookup.recovery(state, recovery.uid()));
+    }
+
+    /** Takes a numeric ID or a UID. An unknown recovery counts as zero. */
+    public CompletionStage<Long> ifPresent(Requester by, String id, Note note) {
+        boolean numeric = history().stream().anyMatch(r -> Long.toString(r.id()).equals(id));
+        return changes.count(by, change(new Scope(numeric ? Scope.Kind.ID : Scope.Kind.UID, id), note));
+    }
+
+    /** The hint may also be a name that the cluster had during a recovery. */
+    public CompletionStage<Long> cluster(Requester by, String hint, Note note) {
+        List<Scope> scopes = ClusterRecoveries.toAcknowledge(hint, fleet.find(hint), history());
+        if (scopes.isEmpty()) {
+            throw FleetLookup.unknownCluster(hint);
+        }
+        return each(by, scopes, note);
+    }
+
+    public CompletionStage<Long> instance(Requester by, InstanceKey key, Note note) {
+        return each(by, ClusterRecoveries.toAcknowledge(key, history()), note);
+    }
+
+    public CompletionStage<Long> all(Requester by, Note note) {
+        return changes.count(by, change(new Scope(Scope.Kind.ALL, ""), note));
+    }
+
+    private CompletionStage<Long> each(Requester by, List<Scope> scopes, Note note) {
+        return changes.proposeAll(
+                by, scopes.stream().map(scope -> change(scope, note)).toList());
+    }
+
+    private Acknowledge change(Scope scope, Note note) {
+        return new Acknowledge(scope, note.owner(), note.comment(), fleet.now());
+    }
+
+    private List<RecoveryRecord> history() {
+        return fleet.state().recoveries().recoveries();
+    }
+}

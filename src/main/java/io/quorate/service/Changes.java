@@ -1,0 +1,69 @@
+package io.quorate.service;
+
+import io.quorate.api.v2.ProblemCode;
+import io.quorate.log.ReplicatedLog;
+import io.quorate.statemachine.Change;
+import io.quorate.statemachine.ClusterState;
+import io.quorate.statemachine.Outcome;
+import io.quorate.statemachine.Transition;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+
+/** Proposes changes to the replicated log. A dry run applies them to a copy of the state instead. */
+public record Changes(ReplicatedLog log) {
+
+    /** Completes with the resulting state, or fails with {@link Rejected}. Takes effect once per request ID. */
+    CompletionStage<ClusterState> propose(Requester by, Change change) {
+        return apply(by, change).thenApply(Changes::accepted);
+    }
+
+    /** Like {@link #propose}, but completes with the number of affected records. */
+    CompletionStage<Long> count(Requester by, Change change) {
+        return apply(by, change).thenApply(result -> value(result.outcome()));
+    }
+
+    /** Ignores the request ID: for a change whose answer, such as a secret, cannot be given twice. */
+    public CompletionStage<Long> proposeAgain(Requester by, Change change) {
+        return by.isDryRun() ? count(by, change) : log.propose(change).thenApply(Changes::value);
+    }
+
+    /** Proposes idempotent changes in order, skips refused ones, and sums the affected records. */
+    CompletionStage<Long> proposeAll(Requester by, List<? extends Change> changes) {
+        CompletionStage<Long> sum = CompletableFuture.completedFuture(0L);
+        ClusterState state = log.state();
+        for (Change change : changes) {
+            if (by.isDryRun()) {
+                Transition result = change.applyTo(state);
+                state = result.state();
+                sum = sum.thenApply(before -> plus(before, result.outcome()));
+            } else {
+                sum = sum.thenCompose(before -> log.propose(change).thenApply(outcome -> plus(before, outcome)));
+            }
+        }
+        return sum;
+    }
+
+    /** Like {@link #propose}, but a refusal is part of the result. */
+    CompletionStage<Transition> apply(Requester by, Change change) {
+        return by.isDryRun()
+                ? CompletableFuture.completedFuture(change.applyTo(log.state()))
+                : log.propose(change, by.repeatable("").changeId())
+                        .thenApply(outcome -> new Transition(log.state(), outcome));
+    }
+
+    private static ClusterState accepted(Transition result) {
+        value(result.outcome());
+        return result.state();
+    }
+
+    private static long value(Outcome outcome) {
+        return outcome.fold(value -> value, reason -> {
+            throw new Rejected(ProblemCode.REFUSED_BY_STATE, reason);
+        });
+    }
+
+    private static long plus(long sum, Outcome outcome) {
+        return outcome.fold(count -> sum + count, refusal -> sum);
+    }
+}

@@ -1,0 +1,121 @@
+package io.quorate.service;
+
+import io.quorate.api.v2.ProblemCode;
+import io.quorate.model.InstanceKey;
+import io.quorate.policy.ConfiguredPolicy;
+import io.quorate.publishing.Primaries;
+import io.quorate.publishing.PrimaryEntries;
+import io.quorate.readmodel.ClusterView;
+import io.quorate.readmodel.TopologyRecorder;
+import io.quorate.statemachine.ClusterChange.SetPolicy;
+import io.quorate.statemachine.ClusterState;
+import io.quorate.statemachine.KeyValues;
+import io.quorate.statemachine.NoteChange;
+import io.quorate.statemachine.RegistrationChange.PutHostAttribute;
+import io.quorate.statemachine.Registrations;
+import io.quorate.statemachine.Registrations.HostAttribute;
+import io.quorate.statemachine.TopologyChange.RecordTopologies;
+import java.nio.charset.StandardCharsets;
+import java.time.Instant;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.concurrent.CompletionStage;
+
+/** Aliases, policies, domains and topology snapshots of clusters. */
+public record Clusters(FleetLookup fleet, Changes changes, String keyPrefix, ConfiguredPolicy configured) {
+
+    /** An empty alias removes the override. The cluster need not be known yet. */
+    public CompletionStage<ClusterState> setAlias(Requester by, String clusterName, String alias) {
+        if (!alias.isEmpty()) {
+            requirePublishable(alias);
+            String holder =
+                    fleet.view().clusterByAlias(alias).map(ClusterView::name).orElse(clusterName);
+            if (!holder.equals(clusterName)) {
+                throw new Rejected(
+                        ProblemCode.REFUSED_BY_STATE,
+                        "The alias '" + alias + "' belongs to " + holder + "; change that cluster's alias first");
+            }
+        }
+        return changes.propose(by, new NoteChange.SetAliasOverride(clusterName, alias));
+    }
+
+    /** The alias becomes part of the keys under which the primary is published. */
+    private void requirePublishable(String alias) {
+        int reserved = PrimaryEntries.partsOf(keyPrefix).stream()
+                .mapToInt(Clusters::bytes)
+                .max()
+                .orElseThrow();
+        int limit = KeyValues.LONGEST_KEY_BYTES - reserved;
+        if (bytes(alias) > limit) {
+            throw new Rejected(
+                    ProblemCode.INVALID_BODY,
+                    "the alias has " + bytes(alias) + " bytes, too many to publish the primary under " + keyPrefix
+                            + "; use at most " + limit);
+        }
+    }
+
+    private static int bytes(String text) {
+        return text.getBytes(StandardCharsets.UTF_8).length;
+    }
+
+    /** An empty value removes an override; {@code replace} also removes those that are not named. */
+    public CompletionStage<ClusterState> setPolicy(
+            Requester by, ClusterView cluster, boolean replace, Map<String, String> settings) {
+        SortedMap<String, String> checked = new TreeMap<>();
+        settings.forEach((name, text) -> {
+            if (!text.isBlank()) {
+                configured.objection(name, text.strip()).ifPresent(why -> {
+                    throw new Rejected(ProblemCode.INVALID_BODY, why);
+                });
+            }
+            checked.put(name, text.strip());
+        });
+        return changes.propose(by, new SetPolicy(FleetLookup.id(cluster), replace, checked));
+    }
+
+    /** The server recorded for the cluster's domain. */
+    public Optional<String> domainInstance(ClusterView cluster) {
+        String domain = domain(cluster);
+        return Optional.ofNullable(
+                        fleet.state().registrations().hostAttributes().get(Registrations.NO_HOST))
+                .map(attributes -> attributes.get(domain))
+                .map(HostAttribute::value);
+    }
+
+    /** Records the only writable primary for the cluster's domain, and returns it. */
+    public CompletionStage<InstanceKey> setDomainInstance(Requester by, ClusterView cluster) {
+        String domain = domain(cluster);
+        List<InstanceKey> writable = Primaries.writable(cluster);
+        if (writable.size() != 1) {
+            throw new Rejected(
+                    ProblemCode.REFUSED_BY_STATE,
+                    "Cluster " + cluster.name() + " has " + writable.size()
+                            + " writable masters, expected exactly one: " + writable);
+        }
+        InstanceKey primary = writable.get(0);
+        return changes.propose(by, new PutHostAttribute(Registrations.NO_HOST, domain, primary.toString(), fleet.now()))
+                .thenApply(state -> primary);
+    }
+
+    private static String domain(ClusterView cluster) {
+        if (cluster.domain().isEmpty()) {
+            throw new Rejected(
+                    ProblemCode.REFUSED,
+                    "Cluster " + cluster.name() + " has no known domain; set DetectClusterDomainQuery",
+                    "Set DetectClusterDomainQuery in the configuration.");
+        }
+        return cluster.domain();
+    }
+
+    /** Records all topologies and returns the number of servers in them. */
+    public CompletionStage<Integer> snapshot(Requester by, Instant at) {
+        List<RecordTopologies> parts = TopologyRecorder.changes(fleet.view(), at);
+        int servers = parts.stream()
+                .mapToInt(part -> part.snapshot().servers().size())
+                .sum();
+        return changes.proposeAll(by, parts).thenApply(count -> servers);
+    }
+}

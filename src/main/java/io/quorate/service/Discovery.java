@@ -1,0 +1,86 @@
+package io.quorate.service;
+
+import io.quorate.api.v2.ProblemCode;
+import io.quorate.model.InstanceKey;
+import io.quorate.model.Member;
+import io.quorate.model.Observation;
+import io.quorate.model.ProbeFailure;
+import io.quorate.readmodel.ClusterView;
+import io.quorate.service.port.DiscoveryCommands;
+import io.quorate.statemachine.ClusterState;
+import io.quorate.statemachine.FleetChange;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.TreeSet;
+import java.util.concurrent.CompletionStage;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Discovers, refreshes and forgets servers. */
+public record Discovery(FleetLookup fleet, Changes changes, DiscoveryCommands prober, Duration forgetFor) {
+
+    private static final Logger LOG = LoggerFactory.getLogger(Discovery.class);
+
+    /** Probes the server, then monitors it under the name it reports. A dry run probes nothing and yields nothing. */
+    public CompletionStage<Optional<Observation>> discover(Requester by, InstanceKey key) {
+        requireNotIgnored(key);
+        if (by.isDryRun()) {
+            return monitor(by, key).thenApply(state -> Optional.empty());
+        }
+        return probe(key).thenCompose(seen -> monitor(by, seen.key()).thenApply(state -> Optional.of(seen)));
+    }
+
+    private CompletionStage<ClusterState> monitor(Requester by, InstanceKey key) {
+        return changes.propose(by, new FleetChange.Discover(new TreeSet<>(List.of(requireNotIgnored(key)))));
+    }
+
+    public void discoverInBackground(Requester by, InstanceKey key) {
+        discover(by, key).whenComplete((seen, failure) -> {
+            if (failure != null) {
+                LOG.info("Background discovery failed [instance={}] {}", key, Failures.sentence(failure));
+            }
+        });
+    }
+
+    /** Fails with {@link Rejected} if the server is unreachable. */
+    public CompletionStage<Observation> probe(InstanceKey key) {
+        if (!key.isValid()) {
+            throw new Rejected(
+                    ProblemCode.INVALID_PARAMETER,
+                    "Invalid instance: " + key + "; expected a host name and a port above 0");
+        }
+        return prober.probe(key).handle((seen, thrown) -> {
+            Optional<String> why =
+                    thrown == null ? seen.failure().map(ProbeFailure::message) : Optional.of(Failures.sentence(thrown));
+            if (why.isPresent()) {
+                throw new Rejected(ProblemCode.SERVER_UNREACHABLE, "Cannot read " + key + ": " + why.get());
+            }
+            return seen;
+        });
+    }
+
+    public InstanceKey requireNotIgnored(InstanceKey key) {
+        if (prober.isIgnored(key)) {
+            throw new Rejected(
+                    ProblemCode.IGNORED_BY_FILTER,
+                    "Discovery of " + key + " is skipped: an ignore filter of the configuration matches it");
+        }
+        return key;
+    }
+
+    public CompletionStage<ClusterState> forget(Requester by, InstanceKey key) {
+        if (fleet.view().clusterOf(key).isEmpty()
+                && !fleet.state().fleet().known().contains(key)) {
+            throw new Rejected(ProblemCode.UNKNOWN_INSTANCE, "Cannot forget " + key + ": it is not known");
+        }
+        return changes.propose(
+                by, new FleetChange.Forget(List.of(key), fleet.now().plus(forgetFor)));
+    }
+
+    public CompletionStage<ClusterState> forget(Requester by, ClusterView cluster) {
+        List<InstanceKey> keys =
+                cluster.topology().members().stream().map(Member::key).toList();
+        return changes.propose(by, new FleetChange.Forget(keys, fleet.now().plus(forgetFor)));
+    }
+}

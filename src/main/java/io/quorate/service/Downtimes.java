@@ -1,0 +1,88 @@
+package io.quorate.service;
+
+import io.quorate.model.ClusterDowntime;
+import io.quorate.model.Downtime;
+import io.quorate.model.InstanceKey;
+import io.quorate.model.Maintenance;
+import io.quorate.readmodel.ClusterView;
+import io.quorate.statemachine.Change;
+import io.quorate.statemachine.ClusterChange;
+import io.quorate.statemachine.ClusterState;
+import io.quorate.statemachine.NoteChange;
+import io.quorate.statemachine.Transition;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+
+/** Downtime of servers and clusters, and maintenance locks. A server need not be known yet. */
+public record Downtimes(FleetLookup fleet, Changes changes) {
+
+    public static final Duration DEFAULT_LENGTH = Duration.ofMinutes(10);
+
+    /** The owner, reason and time span of a downtime or a maintenance lock. */
+    public record Period(String owner, String reason, Instant begins, Instant ends) {}
+
+    /** A period that begins now. A length of zero selects the default. */
+    public Period period(String owner, String reason, Duration length) {
+        if (length.isNegative()) {
+            throw Rejected.parameter("duration", length.toSeconds() + "s", "a positive duration");
+        }
+        Instant now = fleet.now();
+        return new Period(owner.strip(), reason.strip(), now, now.plus(length.isZero() ? DEFAULT_LENGTH : length));
+    }
+
+    public Optional<Downtime> downtime(ClusterState state, InstanceKey key) {
+        return Optional.ofNullable(state.notes().downtimes().get(key)).filter(found -> found.isActiveAt(fleet.now()));
+    }
+
+    public CompletionStage<Downtime> begin(Requester by, InstanceKey key, Period period) {
+        Downtime downtime = new Downtime(key, period.owner(), period.reason(), period.begins(), period.ends());
+        return changes.propose(by, new NoteChange.BeginDowntime(downtime))
+                .thenApply(state -> downtime(state, key).orElse(downtime));
+    }
+
+    public CompletionStage<ClusterState> end(Requester by, InstanceKey key) {
+        return changes.propose(by, new NoteChange.EndDowntime(key));
+    }
+
+    /** An empty period ends the cluster's downtime. */
+    public CompletionStage<ClusterState> setForCluster(Requester by, ClusterView cluster, Optional<Period> period) {
+        Optional<ClusterDowntime> downtime =
+                period.map(p -> new ClusterDowntime(p.owner(), p.reason(), p.begins(), p.ends()));
+        return changes.propose(by, new ClusterChange.SetDowntime(FleetLookup.id(cluster), downtime));
+    }
+
+    public Optional<Maintenance> maintenance(ClusterState state, InstanceKey key) {
+        return Optional.ofNullable(state.notes().maintenances().get(key)).filter(lock -> lock.isActiveAt(fleet.now()));
+    }
+
+    public List<Maintenance> maintenances() {
+        return fleet.state().notes().maintenances().values().stream()
+                .filter(lock -> lock.isActiveAt(fleet.now()))
+                .toList();
+    }
+
+    public CompletionStage<Maintenance> beginMaintenance(Requester by, InstanceKey key, Period period) {
+        Optional<Instant> ends = Optional.of(period.ends());
+        Change change = new NoteChange.BeginMaintenance(key, period.owner(), period.reason(), period.begins(), ends);
+        Maintenance requested = new Maintenance(0, key, period.owner(), period.reason(), period.begins(), ends);
+        return changes.propose(by, change)
+                .thenApply(state -> maintenance(state, key).orElse(requested));
+    }
+
+    /** Does nothing if the server is not in maintenance. */
+    public CompletionStage<ClusterState> endMaintenance(Requester by, InstanceKey key) {
+        return maintenance(fleet.state(), key)
+                .map(lock -> changes.apply(by, new NoteChange.EndMaintenance(lock.id()))
+                        .thenApply(Transition::state))
+                .orElseGet(() -> CompletableFuture.completedFuture(fleet.state()));
+    }
+
+    /** Does nothing if no lock has this ID. */
+    public CompletionStage<Long> endMaintenance(Requester by, long id) {
+        return changes.proposeAll(by, List.of(new NoteChange.EndMaintenance(id)));
+    }
+}

@@ -1,0 +1,127 @@
+package io.quorate.service;
+
+import io.quorate.api.v2.ProblemCode;
+import io.quorate.model.InstanceKey;
+import io.quorate.model.Member;
+import io.quorate.model.RecoveryRecord;
+import io.quorate.model.Topology;
+import io.quorate.operations.plan.Situation;
+import io.quorate.operations.plan.move.Compatibility;
+import io.quorate.readmodel.ClusterView;
+import io.quorate.readmodel.FleetView;
+import io.quorate.readmodel.Hints;
+import io.quorate.service.port.Ports;
+import io.quorate.statemachine.ClusterState;
+import java.time.Instant;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.stream.Stream;
+
+/** Finds servers and clusters by the names that users give them. */
+public record FleetLookup(Ports ports, int defaultPort) {
+
+    /** A known server and its cluster. */
+    public record Found(ClusterView cluster, Member member) {}
+
+    public FleetView view() {
+        return ports.readModel().view();
+    }
+
+    public ClusterState state() {
+        return ports.log().state();
+    }
+
+    public Instant now() {
+        return ports.clock().instant();
+    }
+
+    /** The default owner of a downtime or acknowledgement: the caller, or this node if the caller is anonymous. */
+    public String owner(Requester by) {
+        return by.user().isEmpty() ? ports.readModel().node().hostname() : by.user();
+    }
+
+    /** Parses {@code host[:port]} without resolving it. */
+    public InstanceKey literal(String parameter, String text) {
+        return InstanceKey.parse(text, defaultPort)
+                .filter(key -> key.isValid() && key.port() <= 65_535)
+                .orElseThrow(() -> Rejected.parameter(parameter, text, "host:port"));
+    }
+
+    public CompletionStage<InstanceKey> key(String text) {
+        return key("instance", text);
+    }
+
+    public CompletionStage<InstanceKey> key(String parameter, String text) {
+        return resolve(literal(parameter, text), true);
+    }
+
+    public CompletionStage<Optional<InstanceKey>> optionalKey(String parameter, Optional<String> text) {
+        return text.isEmpty()
+                ? CompletableFuture.completedFuture(Optional.empty())
+                : key(parameter, text.get()).thenApply(Optional::of);
+    }
+
+    /** @param fuzzy whether part of a host name is enough when it matches exactly one known server */
+    public CompletionStage<InstanceKey> resolve(InstanceKey given, boolean fuzzy) {
+        if (!given.isValid() || ports.readModel().places().clusterOf(given).isPresent()) {
+            return CompletableFuture.completedFuture(given);
+        }
+        return host(given.host())
+                .thenApply(host -> new InstanceKey(host, given.port()))
+                .thenApply(key -> fuzzy ? Hints.instance(ports.readModel().places(), key) : key);
+    }
+
+    public CompletionStage<String> host(String name) {
+        return ports.hostNames().resolve(name).exceptionally(failure -> {
+            throw new Rejected(
+                    ProblemCode.UNRESOLVABLE_NAME, "Cannot resolve " + name + ": " + Failures.sentence(failure));
+        });
+    }
+
+    public CompletionStage<Found> instance(String text) {
+        return key(text).thenApply(this::known);
+    }
+
+    public Found known(InstanceKey key) {
+        return view().clusterOf(key)
+                .flatMap(cluster -> cluster.member(key).map(member -> new Found(cluster, member)))
+                .orElseThrow(() -> new Rejected(ProblemCode.UNKNOWN_INSTANCE, "no server " + key + " is known"));
+    }
+
+    /** @param hint a cluster name, an alias or one of the cluster's servers */
+    public Optional<ClusterView> find(String hint) {
+        return Hints.cluster(view(), hint, defaultPort);
+    }
+
+    public ClusterView cluster(String hint) {
+        return find(hint).orElseThrow(() -> unknownCluster(hint));
+    }
+
+    public static RecoveryRecord recovery(ClusterState state, String uid) {
+        return state.recoveries()
+                .recovery(uid)
+                .orElseThrow(() -> new Rejected(ProblemCode.UNKNOWN_RECOVERY, "no recovery has the uid '" + uid + "'"));
+    }
+
+    /** The planners' input for the clusters of these servers, as last probed. */
+    public Situation situation(InstanceKey... keys) {
+        List<Topology> clusters = Stream.of(keys)
+                .flatMap(key -> view().clusterOf(key).stream())
+                .map(ClusterView::topology)
+                .distinct()
+                .toList();
+        return new Situation(Compatibility.merged(clusters), ports.operations().policy(), now());
+    }
+
+    static String id(ClusterView cluster) {
+        return cluster.id().orElseThrow(() -> new Rejected(ProblemCode.REFUSED_BY_STATE, cluster.whyItHasNoId()));
+    }
+
+    static Rejected unknownCluster(String hint) {
+        return new Rejected(
+                ProblemCode.UNKNOWN_CLUSTER,
+                "Unable to determine cluster name: no cluster, alias or known server is called '" + hint + "'");
+    }
+}

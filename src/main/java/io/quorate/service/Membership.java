@@ -1,0 +1,55 @@
+package io.quorate.service;
+
+import io.quorate.api.v2.ProblemCode;
+import io.quorate.log.GroupStatus.MemberStatus;
+import io.quorate.service.port.LocalMember;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+
+/** Changes the members and the leader of the Raft cluster. Members are named by ID or address. */
+public record Membership(LocalMember local) {
+
+    /** The ID of the named member; an unknown name is left for Raft to refuse. */
+    public String id(String name) {
+        return Members.named(local.group().status(), name, local.defaultPort())
+                .map(MemberStatus::id)
+                .orElse(name);
+    }
+
+    /** Returns the new leader. Without a target, the current leader chooses one. */
+    public CompletionStage<String> transfer(Optional<String> target) {
+        return checked(local.group().transfer(target.map(this::id)));
+    }
+
+    /** Adds a learner and returns its ID, which defaults to its address. */
+    public CompletionStage<String> add(Optional<String> id, String address, Map<String, String> labels) {
+        String full = Members.withPort(address, local.defaultPort());
+        return checked(local.group().add(id.orElse(full), full, labels)).thenApply(done -> id.orElse(full));
+    }
+
+    public CompletionStage<Void> remove(String name) {
+        return checked(local.group().remove(id(name)));
+    }
+
+    public CompletionStage<Void> promote(String name) {
+        return checked(local.group().promote(id(name)));
+    }
+
+    public CompletionStage<Void> setPriority(String name, long priority) {
+        if (priority < 0 || priority > 100) {
+            throw new Rejected(
+                    ProblemCode.INVALID_REQUEST, "Invalid priority: '" + priority + "' is not between 0 and 100");
+        }
+        return checked(local.group().prefer(id(name), (int) priority));
+    }
+
+    /** Raft reports a change that its configuration forbids as an illegal argument. */
+    private static <T> CompletionStage<T> checked(CompletionStage<T> change) {
+        return change.exceptionallyCompose(thrown -> CompletableFuture.failedFuture(
+                Failures.cause(thrown) instanceof IllegalArgumentException
+                        ? new Rejected(ProblemCode.REFUSED_BY_STATE, Failures.sentence(thrown))
+                        : thrown));
+    }
+}

@@ -1,0 +1,57 @@
+package io.quorate.service;
+
+import io.quorate.model.InstanceKey;
+import io.quorate.model.Member;
+import io.quorate.statemachine.ClusterState;
+import io.quorate.statemachine.RegistrationChange.SubmitPool;
+import io.quorate.statemachine.Registrations.Pool;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.List;
+import java.util.NavigableSet;
+import java.util.Optional;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.function.Function;
+import java.util.stream.Stream;
+
+/** Named sets of servers, such as those behind a load balancer. A pool expires unless it is submitted again. */
+public record Pools(FleetLookup fleet, Changes changes, Duration expiry) {
+
+    private static final int MAX_MEMBERS = 5_000;
+
+    public SortedMap<String, Pool> active(ClusterState state) {
+        SortedMap<String, Pool> pools = new TreeMap<>(state.registrations().pools());
+        pools.values().removeIf(pool -> !fleet.now().isBefore(pool.expiresAt()));
+        return pools;
+    }
+
+    /** Replaces the members. An empty list removes the pool. */
+    public CompletionStage<Pool> submit(
+            Requester by, String name, List<String> servers, Function<String, CompletionStage<InstanceKey>> resolve) {
+        if (servers.size() > MAX_MEMBERS) {
+            throw Rejected.field("instances", "has " + servers.size() + " servers; expected at most " + MAX_MEMBERS);
+        }
+        List<CompletableFuture<InstanceKey>> keys = servers.stream()
+                .map(resolve)
+                .map(CompletionStage::toCompletableFuture)
+                .toList();
+        return CompletableFuture.allOf(keys.toArray(CompletableFuture[]::new)).thenCompose(all -> {
+            NavigableSet<InstanceKey> members = new TreeSet<>();
+            keys.forEach(key -> members.add(key.join()));
+            Instant now = fleet.now();
+            return changes.propose(by, new SubmitPool(name, members, now, now.plus(expiry)))
+                    .thenApply(state -> active(state).getOrDefault(name, new Pool(members, now, now.plus(expiry))));
+        });
+    }
+
+    /** The highest known lag of the reachable servers, in seconds. A primary counts as zero. */
+    public static Optional<Long> lag(Stream<Member> members) {
+        return members.filter(Member::isLastCheckValid)
+                .flatMap(member -> (member.isReplica() ? member.lag().seconds() : Optional.of(0L)).stream())
+                .max(Long::compare);
+    }
+}

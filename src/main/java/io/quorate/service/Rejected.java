@@ -1,0 +1,63 @@
+package io.quorate.service;
+
+import io.quorate.api.v2.Problem;
+import io.quorate.api.v2.ProblemCode;
+import io.quorate.operations.plan.Checked;
+import io.quorate.operations.plan.Planned.Refusal;
+import java.util.Optional;
+
+/** A refused request. It has no stack trace, because it is not an internal error. */
+public final class Rejected extends RuntimeException {
+
+    private static final long serialVersionUID = 1L;
+
+    private final ProblemCode code;
+    private final String word;
+    private final String remedy;
+
+    /** @param detail one sentence with the values seen */
+    public Rejected(ProblemCode code, String detail) {
+        this(code, detail, code.remedy());
+    }
+
+    public Rejected(ProblemCode code, String detail, String remedy) {
+        this(code, code.word(), detail, remedy);
+    }
+
+    /** @param word a more specific problem type than the code */
+    public Rejected(ProblemCode code, String word, String detail, String remedy) {
+        super(detail, null, false, false);
+        this.code = code;
+        this.word = word;
+        this.remedy = remedy;
+    }
+
+    public Problem problem(Optional<String> requestId) {
+        return Problem.of(code, word, String.valueOf(getMessage()), remedy, requestId);
+    }
+
+    public static Rejected parameter(String name, String value, String expected) {
+        return new Rejected(ProblemCode.INVALID_PARAMETER, "'" + name + "' is '" + value + "'; expected " + expected);
+    }
+
+    public static Rejected field(String name, String problem) {
+        return new Rejected(ProblemCode.INVALID_BODY, "'" + name + "' " + problem);
+    }
+
+    public static Rejected of(Refusal refusal) {
+        ProblemCode code = switch (refusal.code()) {
+            case UNKNOWN_SERVER -> ProblemCode.UNKNOWN_INSTANCE;
+            case LOCKED, RECOVERY_RUNNING, TOPOLOGY_CHANGED -> ProblemCode.REFUSED_BY_STATE;
+            case NOT_LEADING -> ProblemCode.NO_LEADER;
+            case OUTCOME_UNKNOWN -> ProblemCode.OUTCOME_UNKNOWN;
+            default -> ProblemCode.REFUSED;
+        };
+        String remedy = refusal.remedy().isEmpty() ? code.remedy() : refusal.remedy();
+        return new Rejected(code, refusal.code().word(), refusal.reason(), remedy);
+    }
+
+    /** Returns the value, or throws the refusal. */
+    public static <T> T unwrap(Checked<T> checked) {
+        return checked.value().orElseThrow(() -> of(checked.refusal().orElseThrow()));
+    }
+}

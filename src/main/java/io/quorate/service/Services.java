@@ -1,0 +1,97 @@
+package io.quorate.service;
+
+import io.quorate.model.InstanceKey;
+import io.quorate.operations.plan.Operation;
+import io.quorate.operations.run.OperationReport;
+import io.quorate.operations.run.OperationRequest;
+import io.quorate.operations.run.RequestBook;
+import io.quorate.policy.ConfiguredPolicy;
+import io.quorate.service.port.Ports;
+import java.time.Duration;
+import java.util.Optional;
+import java.util.UUID;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.function.Function;
+
+/** The use cases of a node. They hold no state of their own, never block, and refuse with {@link Rejected}. */
+public record Services(Ports ports, Options options) {
+
+    /** The settings that the use cases read. */
+    public record Options(
+            int defaultPort, Duration forgetFor, Duration poolExpiry, String keyPrefix, ConfiguredPolicy policy) {}
+
+    public FleetLookup fleet() {
+        return new FleetLookup(ports, options.defaultPort());
+    }
+
+    public Changes changes() {
+        return new Changes(ports.log());
+    }
+
+    public Downtimes downtimes() {
+        return new Downtimes(fleet(), changes());
+    }
+
+    public Tags tags() {
+        return new Tags(fleet(), changes());
+    }
+
+    public Pools pools() {
+        return new Pools(fleet(), changes(), options.poolExpiry());
+    }
+
+    public InstanceMetadata instances() {
+        return new InstanceMetadata(fleet(), changes());
+    }
+
+    public Clusters clusters() {
+        return new Clusters(fleet(), changes(), options.keyPrefix(), options.policy());
+    }
+
+    public Discovery discovery() {
+        return new Discovery(fleet(), changes(), ports.discovery(), options.forgetFor());
+    }
+
+    public Acknowledgements acknowledgements() {
+        return new Acknowledgements(fleet(), changes());
+    }
+
+    public Recoveries recoveries() {
+        return new Recoveries(fleet(), changes(), ports);
+    }
+
+    public Publication publication() {
+        return new Publication(fleet(), changes(), ports.hostNames(), options.keyPrefix());
+    }
+
+    public CompletionStage<OperationReport> run(Requester by, Operation operation, Optional<String> planId) {
+        return ports.operations()
+                .run(new OperationRequest(operation, by.user(), by.isDryRun(), planId, Optional.of(by.id())));
+    }
+
+    /** Runs a use case for an interface without request IDs, such as JMX, and audits its success or failure. */
+    public <T> CompletionStage<T> audited(
+            String type,
+            Optional<InstanceKey> subject,
+            String user,
+            String success,
+            Function<Requester, CompletionStage<T>> useCase) {
+        return CompletableFuture.completedFuture(
+                        new Direct(user, UUID.randomUUID().toString(), false))
+                .thenCompose(useCase)
+                .whenComplete((result, failure) -> ports.audit()
+                        .record(
+                                type,
+                                subject,
+                                user,
+                                failure == null ? success : "failed: " + Failures.sentence(failure)));
+    }
+
+    private record Direct(String user, String id, boolean isDryRun) implements Requester {
+        @Override
+        public RequestBook.Request repeatable(String description) {
+            return RequestBook.Request.of(id, description, "");
+        }
+    }
+}
