@@ -10,6 +10,7 @@ import io.quorate.readmodel.FleetView;
 import io.quorate.service.FleetLookup;
 import java.time.Instant;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
 
@@ -118,5 +119,24 @@ public record Lookup(FleetLookup fleet) {
         return key(request)
                 .thenCompose(
                         key -> useCase.apply(key).thenApply(done -> Answer.ok(message.apply(key), KeyJson.of(key))));
+    }
+
+    /** The instance in a path, and the target if the path has one. */
+    public record Keys(InstanceKey own, Optional<InstanceKey> second) {
+        public InstanceKey other() {
+            return second.orElseThrow();
+        }
+    }
+
+    public CompletionStage<Keys> keys(ApiRequest request) {
+        String role = request.has("siblingHost") ? "sibling" : "below";
+        return key(request).thenCombine(optionalKey(request, role), Keys::new);
+    }
+
+    /** The server in the parameters {@code roleHost} and {@code rolePort}, if the path has them. */
+    public CompletionStage<Optional<InstanceKey>> optionalKey(ApiRequest request, String role) {
+        return request.has(role + "Host")
+                ? key(request, role + "Host", role + "Port").thenApply(Optional::of)
+                : CompletableFuture.completedFuture(Optional.empty());
     }
 }

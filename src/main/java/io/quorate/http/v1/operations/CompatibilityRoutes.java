@@ -3,6 +3,7 @@ package io.quorate.http.v1.operations;
 import io.quorate.api.KeyJson;
 import io.quorate.http.Answer;
 import io.quorate.http.ApiRequest;
+import io.quorate.http.routing.EndpointTable;
 import io.quorate.http.v1.Lookup;
 import io.quorate.model.Instance;
 import io.quorate.model.InstanceKey;
@@ -17,17 +18,17 @@ import java.util.Optional;
 import java.util.concurrent.CompletionStage;
 
 /** Whether one server could replicate from another, and who of many could lead; by what was last seen. */
-public record CompatibilityRoutes(OperationEndpoints endpoints, Lookup lookup) {
+public record CompatibilityRoutes(Lookup lookup) {
 
-    public void add() {
-        endpoints.ask("can-replicate-from/:host/:port/:belowHost/:belowPort", r -> canReplicate(r, false));
-        endpoints.ask("can-replicate-from-gtid/:host/:port/:belowHost/:belowPort", r -> canReplicate(r, true));
-        endpoints.ask("get-candidate-replica/:host/:port", this::candidate);
-        endpoints.ask("get-candidate-slave/:host/:port", this::candidate);
+    public void addTo(EndpointTable table) {
+        table.ask("can-replicate-from/:host/:port/:belowHost/:belowPort", r -> canReplicate(r, false));
+        table.ask("can-replicate-from-gtid/:host/:port/:belowHost/:belowPort", r -> canReplicate(r, true));
+        table.ask("get-candidate-replica/:host/:port", this::candidate);
+        table.ask("get-candidate-slave/:host/:port", this::candidate);
     }
 
     private CompletionStage<Answer> canReplicate(ApiRequest request, boolean byGtid) {
-        return endpoints.keys(request).thenApply(keys -> {
+        return lookup.keys(request).thenApply(keys -> {
             Situation situation = lookup.fleet().situation(keys.own(), keys.other());
             Optional<Refusal> objection = Compatibility.objection(situation, keys.own(), keys.other(), byGtid);
             return objection

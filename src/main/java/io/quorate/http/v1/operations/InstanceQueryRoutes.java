@@ -16,30 +16,22 @@ import io.quorate.readmodel.ClusterView;
 import io.quorate.service.port.Ports;
 import java.time.Duration;
 import java.util.Map;
-import java.util.Optional;
 import java.util.TreeMap;
 import java.util.concurrent.CompletionStage;
 
-/** What the old systems told on the command line of the server's machine only, for the commands that ask a node. */
-public final class InstanceQueryRoutes {
+/** Queries about one server. */
+public record InstanceQueryRoutes(Ports ports, Lookup lookup, Settings settings) {
 
     private static final Duration USUAL_WAIT = Duration.ofMinutes(1);
     private static final long MOST_SECONDS = 600;
-
-    private final Ports ports;
-    private final Lookup lookup;
-    private final Settings settings;
-
-    public InstanceQueryRoutes(Ports ports, Lookup lookup, Settings settings) {
-        this.ports = ports;
-        this.lookup = lookup;
-        this.settings = settings;
-    }
 
     public void addTo(EndpointTable table) {
         table.ask("instance-status/:host/:port", this::status);
         table.ask("master-pos-wait/:host/:port/:logFile/:logPos", this::await);
         table.read("hostname-unresolve-names", this::names);
+        table.ask("locate-gtid-errant/:host/:port", this::errantLogs);
+        table.change("restart-replica-statements/:host/:port", this::restartStatements);
+        table.change("restart-slave-statements/:host/:port", this::restartStatements);
     }
 
     private CompletionStage<Answer> status(ApiRequest request) {
@@ -57,25 +49,15 @@ public final class InstanceQueryRoutes {
     private CompletionStage<Answer> await(ApiRequest request) {
         BinlogCoordinates wanted =
                 BinlogCoordinates.binary(request.path("logFile").strip(), request.integer("logPos"));
-        Duration limit = limit(request.query("seconds"), request);
+        Duration limit = request.positive("seconds", MOST_SECONDS)
+                .map(Duration::ofSeconds)
+                .orElse(USUAL_WAIT);
         return lookup.key(request)
                 .thenCompose(key -> ports.operations()
                         .questions()
                         .awaitPosition(key, wanted, limit)
-                        .thenApply(checked -> checked.value()
-                                .map(reached -> Answer.ok(key + " has executed up to " + reached, KeyJson.of(key)))
-                                .orElseGet(() -> Answer.error(checked.refusal()
-                                        .map(refusal -> refusal.sentence())
-                                        .orElse("")))));
-    }
-
-    private static Duration limit(String text, ApiRequest request) {
-        if (text.isEmpty()) {
-            return USUAL_WAIT;
-        }
-        Optional<Long> seconds = request.asInteger(text).filter(n -> n > 0 && n <= MOST_SECONDS);
-        return Duration.ofSeconds(seconds.orElseThrow(
-                () -> new BadRequest("Invalid seconds: '" + text + "' is not a number from 1 to " + MOST_SECONDS)));
+                        .thenApply(LogRoutes.orRefusal(
+                                reached -> Answer.ok(key + " has executed up to " + reached, KeyJson.of(key)))));
     }
 
     private Answer names(ApiRequest request) {
@@ -92,5 +74,19 @@ public final class InstanceQueryRoutes {
             }
             json.writeEndArray();
         });
+    }
+
+    private CompletionStage<Answer> errantLogs(ApiRequest request) {
+        return lookup.key(request)
+                .thenCompose(key -> ports.operations().questions().errantLogs(key))
+                .thenApply(LogRoutes.orRefusal(files ->
+                        Answer.ok("located errant GTID in " + files.size() + " binary logs", Json.strings(files))));
+    }
+
+    private CompletionStage<Answer> restartStatements(ApiRequest request) {
+        return lookup.key(request)
+                .thenCompose(key -> ports.operations().questions().restartStatements(key, request.query("q")))
+                .thenApply(LogRoutes.orRefusal(sql ->
+                        Answer.ok(sql.size() + " statements", sql.isEmpty() ? Json.nothing() : Json.strings(sql))));
     }
 }

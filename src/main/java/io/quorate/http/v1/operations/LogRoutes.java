@@ -6,6 +6,7 @@ import io.quorate.http.Answer;
 import io.quorate.http.ApiRequest;
 import io.quorate.http.BadRequest;
 import io.quorate.http.routing.EndpointTable;
+import io.quorate.http.v1.Lookup;
 import io.quorate.model.BinlogCoordinates;
 import io.quorate.model.BinlogCoordinates.Kind;
 import io.quorate.operations.plan.Checked;
@@ -24,17 +25,9 @@ import java.util.stream.Collectors;
  * Single events in the logs of servers, and the same place in the logs of two. Nothing is changed; but a search can keep
  * a server busy, so that only those may ask who may change something.
  */
-public final class LogRoutes {
+public record LogRoutes(Lookup lookup, Ports ports) {
 
     private static final String BOTH = "/:host/:port/:belowHost/:belowPort";
-
-    private final OperationEndpoints endpoints;
-    private final Ports ports;
-
-    public LogRoutes(OperationEndpoints endpoints, Ports ports) {
-        this.endpoints = endpoints;
-        this.ports = ports;
-    }
 
     private LogQueries logs() {
         return ports.operations().questions().logs();
@@ -43,35 +36,31 @@ public final class LogRoutes {
     public void addTo(EndpointTable table) {
         table.askForWriters(
                 "last-pseudo-gtid/:host/:port",
-                r -> endpoints
-                        .keys(r)
+                r -> lookup.keys(r)
                         .thenCompose(keys -> logs().lastMarker(keys.own()))
-                        .thenApply(told(LogRoutes::entry)));
+                        .thenApply(orRefusal(LogRoutes::entry)));
         table.askForWriters(
                 "find-binlog-entry/:host/:port",
-                r -> endpoints
-                        .keys(r)
+                r -> lookup.keys(r)
                         .thenCompose(keys -> logs().find(keys.own(), wanted(r)))
-                        .thenApply(told(entry -> place(entry.at()))));
+                        .thenApply(orRefusal(entry -> place(entry.at()))));
         table.askForWriters(
                 "last-executed-relay-entry/:host/:port",
-                r -> endpoints
-                        .keys(r)
+                r -> lookup.keys(r)
                         .thenCompose(keys -> logs().lastExecuted(keys.own()))
-                        .thenApply(told(LogRoutes::executed)));
+                        .thenApply(orRefusal(LogRoutes::executed)));
         table.askForWriters(
                 "correlate-binlog-pos" + BOTH,
-                r -> endpoints
-                        .keys(r)
+                r -> lookup.keys(r)
                         .thenCompose(keys -> logs().correlate(keys.own(), keys.other(), at(r, Kind.BINARY_LOG)))
-                        .thenApply(told(LogRoutes::place)));
+                        .thenApply(orRefusal(LogRoutes::place)));
         table.askForWriters("correlate-relaylog-pos" + BOTH, this::relayLogs);
         table.askLeaderForWriters("master-equivalent/:host/:port/:logFile/:logPos", this::equivalents);
     }
 
     private CompletionStage<Answer> equivalents(ApiRequest request) {
         BinlogCoordinates at = BinlogCoordinates.binary(request.path("logFile"), request.integer("logPos"));
-        return endpoints.keys(request).thenApply(keys -> {
+        return lookup.keys(request).thenApply(keys -> {
             List<Place> found = logs().equivalents(keys.own(), at);
             return Answer.ok(
                     "Found " + found.size() + " equivalent coordinates",
@@ -82,10 +71,9 @@ public final class LogRoutes {
     }
 
     private CompletionStage<Answer> relayLogs(ApiRequest request) {
-        return endpoints
-                .keys(request)
+        return lookup.keys(request)
                 .thenCompose(keys -> logs().correlateRelayLogs(keys.own(), keys.other(), at(request, Kind.RELAY_LOG)))
-                .thenApply(told(LogRoutes::places));
+                .thenApply(orRefusal(LogRoutes::places));
     }
 
     private static String wanted(ApiRequest request) {
@@ -110,7 +98,7 @@ public final class LogRoutes {
         return Optional.of(new BinlogCoordinates(text.substring(0, colon), position.get(), kind));
     }
 
-    private static <T> Function<Checked<T>, Answer> told(Function<T, Answer> form) {
+    static <T> Function<Checked<T>, Answer> orRefusal(Function<T, Answer> form) {
         return checked -> checked.value()
                 .map(form)
                 .orElseGet(() ->

@@ -57,12 +57,9 @@ public record RecoveryRoutes(Lookup lookup, Recoveries recoveries, Settings sett
 
     /** A candidate that cannot be read is ignored, as it always was. */
     private CompletionStage<Optional<InstanceKey>> candidate(ApiRequest request) {
-        if (!request.has("candidateHost")) {
-            return CompletableFuture.completedFuture(Optional.empty());
-        }
+
         try {
-            return lookup.key(request, "candidateHost", "candidatePort")
-                    .handle((key, failure) -> failure == null ? Optional.of(key) : Optional.empty());
+            return lookup.optionalKey(request, "candidate").exceptionally(failure -> Optional.empty());
         } catch (BadRequest unreadable) {
             return CompletableFuture.completedFuture(Optional.empty());
         }

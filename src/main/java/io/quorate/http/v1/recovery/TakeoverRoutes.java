@@ -8,7 +8,6 @@ import io.quorate.http.ApiRequest;
 import io.quorate.http.Settings;
 import io.quorate.http.routing.EndpointTable;
 import io.quorate.http.v1.Lookup;
-import io.quorate.model.InstanceKey;
 import io.quorate.model.RecoveryRecord;
 import io.quorate.readmodel.ClusterView;
 import io.quorate.service.Failures;
@@ -20,8 +19,6 @@ import io.quorate.service.port.TakeoverCommands.Previewed;
 import io.quorate.service.port.TakeoverCommands.Refused;
 import io.quorate.service.port.TakeoverCommands.Told;
 import java.util.Objects;
-import java.util.Optional;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import org.jspecify.annotations.Nullable;
 
@@ -45,7 +42,7 @@ public record TakeoverRoutes(Lookup lookup, Recoveries recoveries, Settings sett
 
     private CompletionStage<Answer> takeOver(ApiRequest request, boolean isAuto) {
         ClusterView cluster = lookup.cluster(request);
-        return designated(request)
+        return lookup.optionalKey(request, "designated")
                 .thenCompose(target -> recoveries.takeOver(
                         request, new Asked(cluster, target, isAuto, isAuto, request.isDryRun(), request.planId())))
                 .handle((told, failure) ->
@@ -54,15 +51,9 @@ public record TakeoverRoutes(Lookup lookup, Recoveries recoveries, Settings sett
 
     private CompletionStage<Answer> force(ApiRequest request, String command) {
         ClusterView cluster = lookup.cluster(request);
-        return designated(request)
+        return lookup.optionalKey(request, "designated")
                 .thenCompose(target -> recoveries.force(request, cluster, target, request.planId()))
                 .handle((told, failure) -> answer(told, failure, command));
-    }
-
-    private CompletionStage<Optional<InstanceKey>> designated(ApiRequest request) {
-        return request.has("designatedHost")
-                ? lookup.key(request, "designatedHost", "designatedPort").thenApply(Optional::of)
-                : CompletableFuture.completedFuture(Optional.empty());
     }
 
     private Answer answer(@Nullable Told told, @Nullable Throwable failure, String command) {

@@ -14,8 +14,6 @@ import io.quorate.api.v2.OperationDocument.OutcomeDocument;
 import io.quorate.api.v2.OperationDocument.PlanDocument;
 import io.quorate.http.v2.Call;
 import io.quorate.http.v2.Endpoint;
-import io.quorate.http.v2.OperationKind;
-import io.quorate.http.v2.OperationKinds;
 import io.quorate.http.v2.Paging;
 import io.quorate.http.v2.Reply;
 import io.quorate.model.InstanceKey;
@@ -25,6 +23,8 @@ import io.quorate.operations.run.OperationReport.Concluded;
 import io.quorate.service.FleetLookup;
 import io.quorate.service.Rejected;
 import io.quorate.service.Services;
+import io.quorate.service.catalog.OperationCatalog;
+import io.quorate.service.catalog.OperationKind;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -37,8 +37,8 @@ record OperationResource(FleetLookup fleet, Services services) {
         return List.of(
                 Endpoint.get("operations", "Kinds of operations on servers, with what each takes")
                         .answersPage(OperationDocument.class)
-                        .by(call ->
-                                Paging.byName(call, OperationKinds.ALL, OperationKind::name, OperationKind::document)),
+                        .by(call -> Paging.byName(
+                                call, OperationCatalog.ALL, OperationKind::name, OperationKind::document)),
                 Endpoint.post(
                                 "operations",
                                 "Carries an operation out, or shows what it would do, statement by statement")
@@ -52,8 +52,8 @@ record OperationResource(FleetLookup fleet, Services services) {
 
     private CompletionStage<Reply> run(Call call) {
         OperationRequest request = call.body(OperationRequest.class);
-        OperationKind kind = OperationKinds.named(request.operation());
-        if (request.target().isPresent() && !kind.takesTarget()) {
+        OperationKind kind = OperationCatalog.named(request.operation());
+        if (request.target().isPresent() && kind.target().isEmpty()) {
             throw Rejected.field("target", "is given; " + kind.name() + " takes none");
         }
         CompletionStage<Optional<InstanceKey>> target = fleet.optionalKey("target", request.target());

@@ -1,0 +1,189 @@
+package io.quorate.http.v1.operations;
+
+import io.quorate.api.Json;
+import io.quorate.api.KeyJson;
+import io.quorate.api.PreviewJson;
+import io.quorate.http.Answer;
+import io.quorate.http.ApiRequest;
+import io.quorate.http.BadRequest;
+import io.quorate.http.routing.EndpointTable;
+import io.quorate.http.v1.Lookup;
+import io.quorate.http.v1.Rendering;
+import io.quorate.model.InstanceKey;
+import io.quorate.model.gtid.GtidSyntaxException;
+import io.quorate.model.gtid.OracleGtidSet;
+import io.quorate.operations.plan.Operation;
+import io.quorate.operations.plan.Planned.Refusal;
+import io.quorate.operations.plan.RefusalCode;
+import io.quorate.operations.plan.gtid.ForgetErrant;
+import io.quorate.operations.plan.gtid.InjectErrant;
+import io.quorate.operations.plan.gtid.RestoreHistory;
+import io.quorate.operations.plan.move.Rejoin;
+import io.quorate.operations.plan.move.RepointReplicas;
+import io.quorate.operations.plan.server.DelayReplication;
+import io.quorate.operations.plan.server.EndQuery;
+import io.quorate.operations.plan.server.FlushLogsUntil;
+import io.quorate.operations.plan.server.PurgeLogs;
+import io.quorate.operations.plan.server.StopReplicaNicely;
+import io.quorate.operations.run.OperationReport;
+import io.quorate.operations.run.OperationReport.Concluded;
+import io.quorate.service.Services;
+import io.quorate.service.catalog.OperationCatalog;
+import io.quorate.service.catalog.OperationKind;
+import io.quorate.service.catalog.OperationKind.Command;
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.CompletionStage;
+import java.util.stream.Collectors;
+
+/** The API v1 routes of the {@link OperationCatalog}. Each takes {@code dryRun=true} and {@code planId}. */
+public record OperationRoutes(Lookup lookup, Rendering rendering, Services services) {
+
+    /** Bounds how long one request can keep the primary busy. */
+    private static final int MAX_INJECTED = 100_000;
+
+    public void addTo(EndpointTable table) {
+        for (OperationKind kind : OperationCatalog.ALL) {
+            String target = kind.target()
+                    .map(role -> "/:" + role + "Host/:" + role + "Port")
+                    .orElse("");
+            for (Command command : kind.commands()) {
+                for (String name : command.names()) {
+                    String pattern = name.contains("/")
+                            ? name.replaceFirst("/", "/:host/:port/")
+                            : name + "/:host/:port" + target;
+                    table.changeOrShow(pattern, request -> run(request, kind, command));
+                }
+            }
+        }
+    }
+
+    private CompletionStage<Answer> run(ApiRequest request, OperationKind kind, Command command) {
+        return lookup.keys(request)
+                .thenCompose(keys -> services.run(request, parse(request, kind, command, keys), request.planId())
+                        .thenApply(report -> answer(report, command, keys)));
+    }
+
+    /** Options come from the query under their catalog names, except where API v1 has its own names and defaults. */
+    private Operation parse(ApiRequest request, OperationKind kind, Command command, Lookup.Keys keys) {
+        InstanceKey key = keys.own();
+        return switch (kind.name()) {
+            case "rejoin" ->
+                new Rejoin(
+                        key,
+                        keys.second().orElseGet(() -> services.recoveries().successorOf(key)),
+                        request.query("clone").equals("true"));
+            case "repoint-replicas" -> new RepointReplicas(key, keys.second().orElse(key), request.query("pattern"));
+            case "stop-replica-nicely" ->
+                new StopReplicaNicely(
+                        key,
+                        request.positive("seconds", 86_400)
+                                .map(Duration::ofSeconds)
+                                .orElse(StopReplicaNicely.USUAL_LIMIT));
+            case "delay-replication" -> new DelayReplication(key, Duration.ofSeconds(request.integer("seconds")));
+            case "forget-errant" -> resetErrant(key, request.query("keep"));
+            case "inject-errant" ->
+                new InjectErrant(
+                        key,
+                        request.positive("limit", MAX_INJECTED)
+                                .map(Long::intValue)
+                                .orElse(InjectErrant.USUAL_LIMIT));
+            case "flush-logs-until" ->
+                new FlushLogsUntil(key, request.path("logFile").strip());
+            case "purge-logs" ->
+                new PurgeLogs(
+                        key,
+                        Optional.of(request.path("logFile").strip()).filter(file -> !file.equals("latest")),
+                        request.query("force").equals("true"));
+            case "end-query" -> new EndQuery(key, request.integer("process"));
+            default -> {
+                Map<String, String> options = new HashMap<>(command.preset());
+                kind.options().forEach(option -> options.putIfAbsent(option.name(), request.query(option.name())));
+                options.values().removeIf(String::isEmpty);
+                yield kind.make(key, keys.second(), options);
+            }
+        };
+    }
+
+    private static Operation resetErrant(InstanceKey key, String keep) {
+        try {
+            return keep.isEmpty() ? new ForgetErrant(key) : new RestoreHistory(key, OracleGtidSet.parse(keep));
+        } catch (GtidSyntaxException e) {
+            throw new BadRequest("Invalid keep: " + e.getMessage());
+        }
+    }
+
+    private Answer answer(OperationReport report, Command command, Lookup.Keys keys) {
+        if (report instanceof OperationReport.Refused refused) {
+            Refusal refusal = refused.refusal();
+            return refusal.code() == RefusalCode.OUTCOME_UNKNOWN
+                    ? Answer.error("It is not known whether this took effect: " + refusal.sentence())
+                    : Answer.error("Cannot " + report.operation().describe() + ": " + refusal.sentence());
+        }
+        if (report instanceof OperationReport.Previewed previewed) {
+            return Answer.ok(
+                    "Nothing was changed. To do this, repeat the request with planId="
+                            + previewed.preview().planId() + " in place of dryRun",
+                    PreviewJson.of(previewed.preview()));
+        }
+        return report instanceof Concluded ended
+                ? concluded(ended, command, keys)
+                : Answer.error(((OperationReport.Broken) report).reason());
+    }
+
+    /** An operation on several replicas succeeds if it moved any. A failure has no details, since scripts print them. */
+    private Answer concluded(Concluded ended, Command command, Lookup.Keys keys) {
+        String errors = String.join("; ", ended.errors());
+        boolean succeeded = switch (command.result()) {
+            case INSTANCE, DELAY -> ended.isDone();
+            case MOVED, NEW_SOURCE, PROMOTED ->
+                !ended.moved().isEmpty() || ended.errors().isEmpty();
+        };
+        if (!succeeded) {
+            String moved = ended.moved().stream().map(InstanceKey::toString).collect(Collectors.joining(", "));
+            return Answer.error("Not done: " + ended.operation().describe() + ": " + errors
+                    + (moved.isEmpty() ? "" : "; moved before, and left there: " + moved));
+        }
+        InstanceKey key = keys.own();
+        String message = command.message()
+                .formatted(key, keys.second().orElse(key), ended.moved().size());
+        String withErrors = message + "; " + ended.errors().size() + " errors: [" + errors + "]";
+        return switch (command.result()) {
+            case INSTANCE ->
+                Answer.ok(
+                        message,
+                        probed(key)
+                                .map(found -> rendering.instanceBody(found.cluster(), found.member()))
+                                .orElseGet(() -> KeyJson.of(key)));
+            case MOVED -> {
+                List<Rendering.Shown> moved = ended.moved().stream()
+                        .flatMap(replica -> probed(replica).stream())
+                        .toList();
+                yield Answer.ok(withErrors, Json.array(moved, rendering.shown()));
+            }
+            case NEW_SOURCE ->
+                Answer.ok(withErrors, KeyJson.of(keys.second().or(ended::chosen).orElse(key)));
+            case PROMOTED ->
+                Answer.ok(
+                        ended.chosen().map(chosen -> chosen + " ").orElse("") + withErrors,
+                        KeyJson.of(ended.chosen().orElse(key)));
+            case DELAY -> {
+                long seconds = ended.operation() instanceof DelayReplication done
+                        ? done.delay().toSeconds()
+                        : 0;
+                yield Answer.ok(message + " by " + seconds + " s", Json.number(seconds));
+            }
+        };
+    }
+
+    private Optional<Rendering.Shown> probed(InstanceKey key) {
+        return lookup.view()
+                .clusterOf(key)
+                .flatMap(cluster -> cluster.member(key)
+                        .filter(member -> member.instance().isPresent())
+                        .map(member -> new Rendering.Shown(cluster, member)));
+    }
+}

@@ -1,0 +1,333 @@
+package io.quorate.service.catalog;
+
+import static io.quorate.service.catalog.OperationKind.kind;
+import static io.quorate.service.catalog.OperationOption.flag;
+import static io.quorate.service.catalog.OperationOption.matching;
+import static io.quorate.service.catalog.OperationOption.number;
+import static io.quorate.service.catalog.OperationOption.seconds;
+import static io.quorate.service.catalog.OperationOption.text;
+
+import io.quorate.api.v2.ProblemCode;
+import io.quorate.model.gtid.OracleGtidSet;
+import io.quorate.operations.plan.Step.SetSemiSync.Side;
+import io.quorate.operations.plan.gtid.DisableGtid;
+import io.quorate.operations.plan.gtid.EnableGtid;
+import io.quorate.operations.plan.gtid.ForgetErrant;
+import io.quorate.operations.plan.gtid.InjectErrant;
+import io.quorate.operations.plan.gtid.RestoreHistory;
+import io.quorate.operations.plan.move.Detach;
+import io.quorate.operations.plan.move.MakeCoPrimary;
+import io.quorate.operations.plan.move.MakeLocalSource;
+import io.quorate.operations.plan.move.MakePrimary;
+import io.quorate.operations.plan.move.Match;
+import io.quorate.operations.plan.move.MatchReplicas;
+import io.quorate.operations.plan.move.MatchReplicasUp;
+import io.quorate.operations.plan.move.MatchUp;
+import io.quorate.operations.plan.move.MoveBelow;
+import io.quorate.operations.plan.move.MoveByGtid;
+import io.quorate.operations.plan.move.MoveEquivalent;
+import io.quorate.operations.plan.move.MoveReplicasByGtid;
+import io.quorate.operations.plan.move.MoveReplicasUp;
+import io.quorate.operations.plan.move.MoveUp;
+import io.quorate.operations.plan.move.Reattach;
+import io.quorate.operations.plan.move.Regroup;
+import io.quorate.operations.plan.move.RegroupBinlogServers;
+import io.quorate.operations.plan.move.RegroupByMatching;
+import io.quorate.operations.plan.move.Rejoin;
+import io.quorate.operations.plan.move.Relocate;
+import io.quorate.operations.plan.move.RelocateReplicas;
+import io.quorate.operations.plan.move.Rematch;
+import io.quorate.operations.plan.move.Repoint;
+import io.quorate.operations.plan.move.RepointReplicas;
+import io.quorate.operations.plan.move.TakeSiblings;
+import io.quorate.operations.plan.move.TakeSource;
+import io.quorate.operations.plan.server.DelayReplication;
+import io.quorate.operations.plan.server.EndQuery;
+import io.quorate.operations.plan.server.FlushLogs;
+import io.quorate.operations.plan.server.FlushLogsUntil;
+import io.quorate.operations.plan.server.PurgeLogs;
+import io.quorate.operations.plan.server.RenewAccount;
+import io.quorate.operations.plan.server.ResetReplica;
+import io.quorate.operations.plan.server.SkipQuery;
+import io.quorate.operations.plan.server.StartReplica;
+import io.quorate.operations.plan.server.StopReplica;
+import io.quorate.operations.plan.server.StopReplicaNicely;
+import io.quorate.operations.plan.server.SwitchReadOnly;
+import io.quorate.operations.plan.server.SwitchSemiSync;
+import io.quorate.service.Rejected;
+import io.quorate.service.catalog.OperationKind.Result;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+
+/** Every operation, with its public names in API v1 and v2. None of them is derived from a Java name. */
+public final class OperationCatalog {
+
+    private static final OperationOption<String> PATTERN = text("pattern").orElse("");
+    private static final OperationOption<Boolean> CLONED = flag("isCloned").orElse(false);
+    private static final OperationOption<Boolean> RESTART = flag("isRestart").orElse(false);
+    private static final OperationOption<Boolean> FORCED = flag("isForced").orElse(false);
+    private static final OperationOption<Boolean> READ_ONLY = flag("readOnly");
+    private static final OperationOption<Boolean> ON = flag("on");
+    private static final OperationOption<Duration> TIMEOUT = seconds("limit");
+    private static final OperationOption<Duration> SQL_DELAY = seconds("delay");
+    private static final OperationOption<Integer> LIMIT = number("limit");
+    private static final OperationOption<Integer> TIMES = number("times");
+    private static final OperationOption<String> FILE = text("file");
+    private static final OperationOption<Optional<String>> OPTIONAL_FILE =
+            matching("file", "text", "(?s).*", Optional::of).orElse(Optional.empty());
+    private static final OperationOption<Long> CONNECTION =
+            matching("connectionId", "number", "\\d{1,18}", Long::valueOf);
+    private static final OperationOption<OracleGtidSet> KEPT =
+            matching("kept", "transactions", "(?s).*", OracleGtidSet::parse);
+    private static final OperationOption<Side> SIDE = matching(
+            "side", "source, replica", "source|replica", text -> text.equals("source") ? Side.SOURCE : Side.REPLICA);
+
+    public static final List<OperationKind> ALL = List.of(
+            kind(
+                            "relocate replica below",
+                            "Moves a replica below another server, by any safe method",
+                            a -> new Relocate(a.key(), a.target()))
+                    .v1("relocate relocate-below", "Instance %s relocated below %s"),
+            kind(
+                            "rejoin server below",
+                            "Makes a returned former primary replicate from its successor",
+                            a -> new Rejoin(a.key(), a.target(), a.get(CLONED)),
+                            CLONED)
+                    .v1("rejoin", "Instance %s rejoined below %s")
+                    .v1("rejoin/", "Instance %s rejoined"),
+            kind(
+                            "move-by-gtid replica below",
+                            "Moves a replica below another server by GTID",
+                            a -> new MoveByGtid(a.key(), a.target()))
+                    .v1("move-below-gtid move-gtid", "Instance %s moved below %s by GTID"),
+            kind(
+                            "move-below replica sibling",
+                            "Moves a replica below its sibling by binlog coordinates",
+                            a -> new MoveBelow(a.key(), a.target()))
+                    .v1("move-below", "Instance %s moved below %s"),
+            kind(
+                            "move-equivalent replica below",
+                            "Moves a stopped replica using recorded equivalent coordinates",
+                            a -> new MoveEquivalent(a.key(), a.target()))
+                    .v1("move-equivalent", "Instance %s moved below %s by equivalent coordinates"),
+            kind("move-up replica", "Moves a replica up one level", a -> new MoveUp(a.key()))
+                    .v1("move-up", "Instance %s moved up"),
+            kind(
+                            "repoint replica below?",
+                            "Points a replica at a source with identical binary logs",
+                            a -> new Repoint(a.key(), a.optionalTarget()))
+                    .v1("repoint", "Instance %s repointed at %s")
+                    .v1("repoint/", "Instance %s repointed at its master"),
+            kind("detach replica", "Reversibly invalidates a replica's source host", a -> new Detach(a.key()))
+                    .v1(
+                            "detach-replica detach-slave detach-replica-master-host detach-slave-master-host",
+                            "Instance %s detached from its master"),
+            kind("reattach replica", "Undoes a detach", a -> new Reattach(a.key()))
+                    .v1(
+                            "reattach-replica reattach-slave reattach-replica-master-host reattach-slave-master-host",
+                            "Instance %s reattached to its master"),
+            kind(
+                            "relocate-replicas source below",
+                            "Moves a server's replicas below another server, by any safe method",
+                            a -> new RelocateReplicas(a.key(), a.target(), a.get(PATTERN)),
+                            PATTERN)
+                    .v1("relocate-replicas relocate-slaves", Result.MOVED, "Relocated %3$d replicas of %s below %s"),
+            kind(
+                            "move-replicas-by-gtid source below",
+                            "Moves a server's replicas below another server by GTID",
+                            a -> new MoveReplicasByGtid(a.key(), a.target(), a.get(PATTERN)),
+                            PATTERN)
+                    .v1(
+                            "move-replicas-gtid move-slaves-gtid",
+                            Result.NEW_SOURCE,
+                            "Moved %3$d replicas of %s below %s by GTID"),
+            kind(
+                            "move-replicas-up source",
+                            "Moves a server's replicas up one level",
+                            a -> new MoveReplicasUp(a.key(), a.get(PATTERN)),
+                            PATTERN)
+                    .v1("move-up-replicas move-up-slaves", Result.MOVED, "Moved up %3$d replicas of %s"),
+            kind(
+                            "repoint-replicas source below",
+                            "Points a server's replicas at a source with identical binary logs",
+                            a -> new RepointReplicas(a.key(), a.target(), a.get(PATTERN)),
+                            PATTERN)
+                    .v1(
+                            "repoint-replicas repoint-slaves repoint-replicas/ repoint-slaves/",
+                            Result.MOVED,
+                            "Repointed %3$d replicas of %s"),
+            kind("take-siblings replica", "Moves a replica's siblings below it", a -> new TakeSiblings(a.key()))
+                    .v1("take-siblings enslave-siblings", "Took %3$d siblings of %s"),
+            kind("take-source replica", "Swaps a replica with its intermediate source", a -> new TakeSource(a.key()))
+                    .v1("take-master enslave-master", "Instance %s took its master"),
+            kind(
+                            "make-co-primary replica",
+                            "Makes the primary replicate from one of its replicas",
+                            a -> new MakeCoPrimary(a.key()))
+                    .v1("make-co-master", "Instance %s is co-master of its master now"),
+            kind(
+                            "make-local-source replica",
+                            "Replaces an intermediate source with one of its replicas",
+                            a -> new MakeLocalSource(a.key()))
+                    .v1("make-local-master", "Instance %s is a local master now"),
+            kind(
+                            "make-primary replica",
+                            "Promotes a replica of a dead primary without running a recovery",
+                            a -> new MakePrimary(a.key()))
+                    .v1("make-master", "Instance %s is the master now"),
+            kind("regroup source", "Moves a server's replicas below the best of them", a -> new Regroup(a.key()))
+                    .v1(
+                            "regroup-replicas regroup-slaves regroup-replicas-gtid regroup-slaves-gtid",
+                            Result.PROMOTED,
+                            "promoted; moved %3$d replicas of %s below it"),
+            kind(
+                            "regroup-binlog-servers source",
+                            "Moves a server's binlog servers below the most advanced one",
+                            a -> new RegroupBinlogServers(a.key()))
+                    .v1(
+                            "regroup-replicas-bls regroup-slaves-bls",
+                            Result.PROMOTED,
+                            "promoted; moved %3$d replicas of %s below it"),
+            kind(
+                            "regroup-by-matching source",
+                            "Moves a server's replicas below the best of them by Pseudo-GTID",
+                            a -> new RegroupByMatching(a.key()))
+                    .v1(
+                            "regroup-replicas-pgtid regroup-slaves-pgtid",
+                            Result.PROMOTED,
+                            "promoted; moved %3$d replicas of %s below it"),
+            kind(
+                            "match replica below",
+                            "Moves a replica below another server by Pseudo-GTID",
+                            a -> new Match(a.key(), a.target()))
+                    .v1("match match-below", "Instance %s matched below %s"),
+            kind("match-up replica", "Moves a replica up one level by Pseudo-GTID", a -> new MatchUp(a.key()))
+                    .v1("match-up", "Instance %s matched up"),
+            kind("rematch replica", "Recomputes a replica's coordinates by Pseudo-GTID", a -> new Rematch(a.key()))
+                    .v1("rematch", "Instance %s matched below its master anew"),
+            kind(
+                            "match-replicas source below",
+                            "Moves a server's replicas below another server by Pseudo-GTID",
+                            a -> new MatchReplicas(a.key(), a.target(), a.get(PATTERN)),
+                            PATTERN)
+                    .v1("match-replicas match-slaves", Result.NEW_SOURCE, "Matched %3$d replicas of %s below %s"),
+            kind(
+                            "match-replicas-up source",
+                            "Moves a server's replicas up one level by Pseudo-GTID",
+                            a -> new MatchReplicasUp(a.key(), a.get(PATTERN)),
+                            PATTERN)
+                    .v1("match-up-replicas match-up-slaves", Result.NEW_SOURCE, "Matched up %3$d replicas of %s"),
+            kind(
+                            "start-replica key",
+                            "Starts both replication threads and checks that they run",
+                            a -> new StartReplica(a.key(), a.get(RESTART)),
+                            RESTART)
+                    .v1("start-replica start-slave", "Replica started: %s", Map.of("isRestart", "false"))
+                    .v1("restart-replica restart-slave", "Replica restarted: %s", Map.of("isRestart", "true")),
+            kind("stop-replica key", "Stops both replication threads", a -> new StopReplica(a.key()))
+                    .v1("stop-replica stop-slave", "Replica stopped: %s"),
+            kind(
+                            "stop-replica-nicely key",
+                            "Stops a replica after it has applied its relay logs",
+                            a -> new StopReplicaNicely(a.key(), a.get(TIMEOUT)),
+                            TIMEOUT)
+                    .v1("stop-replica-nice stop-slave-nice", "Replica stopped nicely: %s"),
+            kind("reset-replica key", "Removes a server's replication settings", a -> new ResetReplica(a.key()))
+                    .v1("reset-replica reset-slave", "Replica reset on %s"),
+            kind("skip-query key", "Skips the transaction that stopped the SQL thread", a -> new SkipQuery(a.key()))
+                    .v1("skip-query", "Query skipped on %s"),
+            kind(
+                            "delay-replication key",
+                            "Sets the replication delay",
+                            a -> new DelayReplication(a.key(), a.get(SQL_DELAY)),
+                            SQL_DELAY)
+                    .v1("delay-replication/:seconds", Result.DELAY, "Replication delayed: %s"),
+            kind("renew-account key", "Sets the replication credentials again", a -> new RenewAccount(a.key()))
+                    .v1("change-master-credentials", "Replication credentials renewed on %s"),
+            kind("enable-gtid key", "Enables GTID auto-positioning", a -> new EnableGtid(a.key()))
+                    .v1("enable-gtid", "Enabled GTID on %s"),
+            kind("disable-gtid key", "Disables GTID auto-positioning", a -> new DisableGtid(a.key()))
+                    .v1("disable-gtid", "Disabled GTID on %s"),
+            kind(
+                            "forget-errant key",
+                            "Removes errant GTIDs from a replica, deleting its binary logs",
+                            a -> new ForgetErrant(a.key()))
+                    .v1("gtid-errant-reset-master", "Removed errant GTID on %s and issued RESET MASTER"),
+            kind(
+                    "restore-history key",
+                    "Resumes an interrupted errant GTID reset",
+                    a -> new RestoreHistory(a.key(), a.get(KEPT)),
+                    KEPT),
+            kind(
+                            "inject-errant key",
+                            "Commits errant GTIDs as empty transactions on the primary",
+                            a -> new InjectErrant(a.key(), a.get(LIMIT)),
+                            LIMIT)
+                    .v1(
+                            "gtid-errant-inject-empty",
+                            "Have injected the errant transactions of %s as empty ones on its master"),
+            kind(
+                            "switch-read-only key",
+                            "Makes a server read-only or writable",
+                            a -> new SwitchReadOnly(a.key(), a.get(READ_ONLY)),
+                            READ_ONLY)
+                    .v1("set-read-only", "Server set as read-only: %s", Map.of("readOnly", "true"))
+                    .v1("set-writeable", "Server set as writeable: %s", Map.of("readOnly", "false")),
+            kind(
+                            "switch-semi-sync key",
+                            "Enables or disables the source or replica side of semi-sync",
+                            a -> new SwitchSemiSync(a.key(), a.get(SIDE), a.get(ON)),
+                            SIDE,
+                            ON)
+                    .v1(
+                            "enable-semi-sync-master enable-semi-sync-source",
+                            "semi-sync master enabled on %s",
+                            Map.of("side", "source", "on", "true"))
+                    .v1(
+                            "disable-semi-sync-master disable-semi-sync-source",
+                            "semi-sync master disabled on %s",
+                            Map.of("side", "source", "on", "false"))
+                    .v1(
+                            "enable-semi-sync-replica",
+                            "semi-sync replica enabled on %s",
+                            Map.of("side", "replica", "on", "true"))
+                    .v1(
+                            "disable-semi-sync-replica",
+                            "semi-sync replica disabled on %s",
+                            Map.of("side", "replica", "on", "false")),
+            kind("flush-logs key", "Rotates the binary log", a -> new FlushLogs(a.key(), a.get(TIMES)), TIMES)
+                    .v1("flush-binary-logs", "Binary logs flushed on: %s", Map.of("times", "1")),
+            kind(
+                            "flush-logs-until key",
+                            "Rotates the binary log until the given file is current",
+                            a -> new FlushLogsUntil(a.key(), a.get(FILE)),
+                            FILE)
+                    .v1("flush-binary-logs/:logFile", "Binary logs flushed on: %s"),
+            kind(
+                            "purge-logs key",
+                            "Deletes the binary logs before a file",
+                            a -> new PurgeLogs(a.key(), a.get(OPTIONAL_FILE), a.get(FORCED)),
+                            OPTIONAL_FILE,
+                            FORCED)
+                    .v1("purge-binary-logs/:logFile", "Binary logs purged on: %s"),
+            kind(
+                            "end-query key",
+                            "Kills a connection's query",
+                            a -> new EndQuery(a.key(), a.get(CONNECTION)),
+                            CONNECTION)
+                    .v1("kill-query/:process", "Query killed on: %s"));
+
+    private OperationCatalog() {}
+
+    public static OperationKind named(String name) {
+        return ALL.stream()
+                .filter(kind -> kind.name().equals(name))
+                .findFirst()
+                .orElseThrow(() -> new Rejected(
+                        ProblemCode.INVALID_BODY,
+                        "there is no operation '" + name + "'",
+                        "GET /api/v2/operations lists them."));
+    }
+}

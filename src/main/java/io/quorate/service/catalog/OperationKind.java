@@ -1,0 +1,114 @@
+package io.quorate.service.catalog;
+
+import io.quorate.api.v2.OperationDocument;
+import io.quorate.model.InstanceKey;
+import io.quorate.operations.plan.Operation;
+import io.quorate.service.Failures;
+import io.quorate.service.Rejected;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.function.Function;
+import java.util.stream.Stream;
+
+/**
+ * One entry of the {@link OperationCatalog}.
+ *
+ * @param name the name in API v2
+ * @param roles what the instance and the target are; a trailing question mark makes the target optional
+ */
+public record OperationKind(
+        String name,
+        List<String> roles,
+        String summary,
+        Function<Arguments, Operation> factory,
+        List<OperationOption<?>> options,
+        List<Command> commands) {
+
+    /** The resolved servers and the options of one request. */
+    public record Arguments(InstanceKey key, Optional<InstanceKey> optionalTarget, Map<String, String> options) {
+        InstanceKey target() {
+            return optionalTarget.orElseThrow(() -> Rejected.field("target", "is missing; this operation needs one"));
+        }
+
+        <T> T get(OperationOption<T> option) {
+            return option.read(options);
+        }
+    }
+
+    /** What an API v1 command returns in its details. */
+    public enum Result {
+        INSTANCE,
+        MOVED,
+        NEW_SOURCE,
+        PROMOTED,
+        DELAY
+    }
+
+    /**
+     * An API v1 command.
+     *
+     * @param names synonyms; a slash introduces the path parameters, if any, that replace the target
+     * @param message a format that receives the instance, the target and the number of moved replicas
+     * @param preset the options that the name implies
+     */
+    public record Command(List<String> names, Result result, String message, Map<String, String> preset) {}
+
+    /** @param signature the name and the roles, separated by spaces */
+    static OperationKind kind(
+            String signature, String summary, Function<Arguments, Operation> factory, OperationOption<?>... options) {
+        List<String> words = List.of(signature.split(" "));
+        return new OperationKind(
+                words.get(0), words.subList(1, words.size()), summary, factory, List.of(options), List.of());
+    }
+
+    OperationKind v1(String names, String message) {
+        return v1(names, message, Map.of());
+    }
+
+    OperationKind v1(String names, String message, Map<String, String> preset) {
+        return with(new Command(List.of(names.split(" ")), Result.INSTANCE, message, preset));
+    }
+
+    OperationKind v1(String names, Result result, String message) {
+        return with(new Command(List.of(names.split(" ")), result, message, Map.of()));
+    }
+
+    private OperationKind with(Command command) {
+        List<Command> all = Stream.concat(commands.stream(), Stream.of(command)).toList();
+        return new OperationKind(name, roles, summary, factory, options, all);
+    }
+
+    public Optional<String> target() {
+        return roles.stream().skip(1).findFirst().map(role -> role.replace("?", ""));
+    }
+
+    public boolean needsTarget() {
+        return roles.size() > 1 && !roles.get(1).endsWith("?");
+    }
+
+    public OperationDocument document() {
+        List<OperationDocument.Option> described = options.stream()
+                .map(o -> new OperationDocument.Option(
+                        o.name(), o.kind(), o.fallback().isEmpty()))
+                .toList();
+        return new OperationDocument(name, summary, roles.get(0), target(), needsTarget(), described);
+    }
+
+    /** Refuses unknown, missing and malformed options. */
+    public Operation make(InstanceKey instance, Optional<InstanceKey> target, Map<String, String> given) {
+        List<String> known = options.stream().map(OperationOption::name).toList();
+        List<String> unknown = given.keySet().stream()
+                .filter(key -> !known.contains(key))
+                .sorted()
+                .toList();
+        if (!unknown.isEmpty()) {
+            throw Rejected.field("options", "has " + unknown + "; " + name + " takes " + known);
+        }
+        try {
+            return factory.apply(new Arguments(instance, target, given));
+        } catch (IllegalArgumentException e) {
+            throw Rejected.field("options", "is refused by " + name + ": " + Failures.sentence(e));
+        }
+    }
+}

@@ -1,0 +1,97 @@
+package io.quorate.http;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.tngtech.archunit.core.domain.JavaClass;
+import com.tngtech.archunit.core.importer.ClassFileImporter;
+import com.tngtech.archunit.core.importer.ImportOption;
+import io.quorate.model.InstanceKey;
+import io.quorate.operations.plan.Operation;
+import io.quorate.operations.run.OperationReport;
+import io.quorate.service.catalog.OperationCatalog;
+import io.quorate.service.catalog.OperationKind;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import org.junit.jupiter.api.Test;
+
+class OperationCatalogTest {
+
+    private static final Map<String, String> SAMPLES =
+            Map.of("flag", "true", "source, replica", "replica", "transactions", "");
+
+    @Test
+    void everyOperationHasExactlyOneEntry() {
+        List<String> types = new ClassFileImporter()
+                        .withImportOption(new ImportOption.DoNotIncludeTests())
+                        .importPackages("io.quorate.operations", "io.quorate.recovery")
+                        .stream()
+                        .filter(type ->
+                                type.isAssignableTo(Operation.class) && !type.isInterface() && type.isTopLevelClass())
+                        .map(JavaClass::getName)
+                        .toList();
+        assertThat(OperationCatalog.ALL).extracting(OperationKind::name).doesNotHaveDuplicates();
+        assertThat(OperationCatalog.ALL)
+                .extracting(kind -> sample(kind).getClass().getName())
+                .containsExactlyInAnyOrderElementsOf(types);
+    }
+
+    @Test
+    void theClientHasEveryCommandAndNoUnknownOperation() throws IOException {
+        List<String> planned = Files.readAllLines(Path.of("src/main/resources/io/quorate/cli/commands.txt")).stream()
+                .map(line -> line.split(" \\| "))
+                .filter(row -> row.length > 2 && row[1].equals("planned"))
+                .map(row -> firstElement(row[2]))
+                .filter(name -> !name.matches("(graceful|force)-master-.*"))
+                .toList();
+        List<List<String>> commands = OperationCatalog.ALL.stream()
+                .flatMap(kind -> kind.commands().stream())
+                .map(command -> command.names().stream()
+                        .map(OperationCatalogTest::firstElement)
+                        .toList())
+                .toList();
+        assertThat(commands).allSatisfy(synonyms -> assertThat(synonyms).containsAnyElementsOf(planned));
+        assertThat(planned).isSubsetOf(commands.stream().flatMap(List::stream).toList());
+    }
+
+    @Test
+    void everyV1CommandRunsTheOperationOfItsEntry() {
+        try (TestNode node = new TestNode()) {
+            for (OperationKind kind : OperationCatalog.ALL) {
+                for (OperationKind.Command command : kind.commands()) {
+                    for (String name : command.names()) {
+                        if (name.endsWith("/")) {
+                            continue; // The default target depends on the recovery history.
+                        }
+                        String rest = kind.target().isPresent() ? "/db3/3306" : name.contains(":") ? "/3" : "";
+                        Operation expected = sample(kind);
+                        node.operations.asked.clear();
+                        node.operations.willReport(new OperationReport.Broken(expected, "not run"));
+                        node.get("/api/" + firstElement(name) + "/db2/3306" + rest);
+                        assertThat(node.operations.asked)
+                                .as(name)
+                                .singleElement()
+                                .satisfies(request -> {
+                                    assertThat(request.operation()).hasSameClassAs(expected);
+                                    assertThat(request.operation().named()).isEqualTo(expected.named());
+                                });
+                    }
+                }
+            }
+        }
+    }
+
+    private static String firstElement(String path) {
+        return path.split("/")[0];
+    }
+
+    private static Operation sample(OperationKind kind) {
+        Map<String, String> options = new HashMap<>();
+        kind.options().forEach(option -> options.put(option.name(), SAMPLES.getOrDefault(option.kind(), "3")));
+        return kind.make(new InstanceKey("db2", 3306), Optional.of(new InstanceKey("db3", 3306)), options);
+    }
+}
