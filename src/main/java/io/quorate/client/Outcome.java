@@ -15,7 +15,9 @@ import java.util.Optional;
 /** What came of asking once. The only place that decides what may be asked again. */
 sealed interface Outcome {
 
-    /** How nodes begin the sentence that says so. */
+    String UNKNOWN_PROBLEM = "urn:quorate:problem:outcome-unknown";
+
+    /** API v1 has no problem codes; it begins the message with this text. */
     String NOT_KNOWN = "It is not known whether this took effect";
 
     /** It was done. */
@@ -53,7 +55,9 @@ sealed interface Outcome {
         if (call.repeat() != Call.Repeat.READ && reply.requestId().isPresent()) {
             return unknown(call, message, Optional.empty());
         }
-        if (message.startsWith(NOT_KNOWN)) {
+        if (document.has("type")
+                ? document.path("type").asText().equals(UNKNOWN_PROBLEM)
+                : message.startsWith(NOT_KNOWN)) {
             // The nodes themselves cannot tell, and will not be able to.
             return new Failed(new OutcomeUnknown(message, call.id().orElse("")), false);
         }

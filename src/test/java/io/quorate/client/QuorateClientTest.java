@@ -196,6 +196,15 @@ class QuorateClientTest {
     }
 
     @Test
+    void recognisesAnUnknownOutcomeByItsProblemCode() {
+        one.script(
+                asked -> Reply.json(504, "{\"type\":\"urn:quorate:problem:outcome-unknown\",\"detail\":\"any text\"}"));
+        assertThatThrownBy(() -> await(toOne().call(Call.operation("v2/operations"))))
+                .isInstanceOf(QuorateException.OutcomeUnknown.class);
+        assertThat(one.asked()).hasSize(1);
+    }
+
+    @Test
     void believesANodeThatDoesNotKnowTheOutcome() {
         one.script(asked -> Reply.error(500, "It is not known whether this took effect: leadership was lost", "null")
                 .withRequestId(asked.header("X-Request-Id").orElse("")));

@@ -1,0 +1,55 @@
+package io.quorate.http;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.quorate.api.v2.ProblemCode;
+import io.quorate.operations.plan.RefusalCode;
+import io.quorate.service.catalog.OperationCatalog;
+import io.quorate.service.catalog.OperationKind;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
+
+/** Pins the names of API v2. {@code -Dquorate.write=true} adds new names to the list and never removes one. */
+class ApiNamesTest {
+
+    private static final Path DECLARED = Path.of("src/test/resources/compatibility/api-v2-names.txt");
+
+    @Test
+    void noDeclaredNameChanges() throws IOException {
+        Set<String> current = new TreeSet<>();
+        try (TestNode node = new TestNode()) {
+            node.get("/api/v2/openapi.json")
+                    .json()
+                    .at("/components/schemas")
+                    .forEachEntry((schema, type) -> type.path("properties").forEachEntry((name, property) -> {
+                        String field = "field " + schema + "." + name;
+                        current.add(field);
+                        property.findValues("enum")
+                                .forEach(words -> words.forEach(word -> current.add(field + " = " + word.asText())));
+                    }));
+        }
+        for (OperationKind kind : OperationCatalog.ALL) {
+            current.add("operation " + kind.name() + " " + kind.roles());
+            kind.options()
+                    .forEach(option ->
+                            current.add("option " + kind.name() + "." + option.name() + ": " + option.kind()));
+        }
+        Stream.of(ProblemCode.values()).forEach(code -> current.add("problem " + code.word() + " " + code.status()));
+        Stream.of(RefusalCode.values()).forEach(code -> current.add("refusal " + code.word()));
+
+        Set<String> declared = new TreeSet<>(Files.readAllLines(DECLARED));
+        if (Boolean.getBoolean("quorate.write")) {
+            declared.addAll(current);
+            Files.write(DECLARED, declared);
+        }
+        assertThat(declared)
+                .isNotEmpty()
+                .filteredOn(name -> !current.contains(name))
+                .isEmpty();
+    }
+}
