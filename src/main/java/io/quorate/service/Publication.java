@@ -68,7 +68,7 @@ public record Publication(FleetLookup fleet, Changes changes, HostNames hostName
                 .filter(r -> r.failure().clusterName().equals(cluster.name()))
                 .findFirst()
                 .map(r -> "recovery " + r.uid() + " of " + cluster.alias()
-                        + " is running and will publish who takes over; ask again when it has ended");
+                        + " is running and will publish the new primary; retry when it has ended");
     }
 
     private static Optional<String> problem(Map<String, String> pairs) {

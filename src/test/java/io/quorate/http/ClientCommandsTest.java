@@ -285,7 +285,7 @@ class ClientCommandsTest {
                         .json()
                         .get("Message")
                         .asText())
-                .isEqualTo("Cluster pay1:3306 has no alias set by hand now; what its servers say holds");
+                .isEqualTo("Cluster pay1:3306 has no alias override now; the detected alias applies");
     }
 
     @Test

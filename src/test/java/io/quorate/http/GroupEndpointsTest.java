@@ -104,7 +104,7 @@ class GroupEndpointsTest {
         TestNode.Seen unknown = node.get("/api/raft-yield/10.9.9.9");
         assertThat(unknown.status()).isEqualTo(500);
         assertThat(unknown.json().get("Message").asText())
-                .isEqualTo("No member of the group is called '10.9.9.9'; there are 10.0.0.1:10008, 10.0.0.2:10008, "
+                .isEqualTo("No Raft member is called '10.9.9.9'; there are 10.0.0.1:10008, 10.0.0.2:10008, "
                         + "10.0.0.3:10008");
     }
 

@@ -93,8 +93,8 @@ class NewReadsTest {
                 "instances?state=sleepy|400|invalid-parameter|'state' is 'sleepy'; expected one of [reachable, unreachable, primary, replica, replicating, not_replicating, writable, read_only, downtimed, in_maintenance, lagging, errant, troubled]",
                 "instances?limit=0|400|invalid-parameter|'limit' is '0'; expected 1 to 1000",
                 "instances?limit=x|400|invalid-parameter|'limit' is 'x'; expected a whole number",
-                "instances?cursor=%25%25|400|invalid-parameter|'cursor' is '%%'; expected one that was answered",
-                "instances?cursor=AAAA|400|invalid-parameter|'cursor' is 'AAAA'; expected one that was answered",
+                "instances?cursor=%25%25|400|invalid-parameter|'cursor' is '%%'; expected a cursor from a previous page",
+                "instances?cursor=AAAA|400|invalid-parameter|'cursor' is 'AAAA'; expected a cursor from a previous page",
                 "instances?stat=primary|400|invalid-parameter|there is no parameter 'stat' here; there are [cluster, tag, state, q, limit, cursor]",
             })
     void saysWhatIsWrongAsProblemDetails(String target, int status, String code, String detail) {

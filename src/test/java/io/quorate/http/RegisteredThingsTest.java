@@ -193,6 +193,6 @@ class RegisteredThingsTest {
                     .isEqualTo("db1:3306\n- db2:3306\n- db3:3306");
         }
         assertThat(error("topology/shop?at=" + (now - 1))).startsWith("No topology");
-        assertThat(error("topology/shop?at=soon")).isEqualTo("Invalid at: 'soon' is no time in seconds since 1970");
+        assertThat(error("topology/shop?at=soon")).isEqualTo("Invalid at: 'soon' is not a Unix timestamp");
     }
 }

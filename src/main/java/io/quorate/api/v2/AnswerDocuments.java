@@ -19,13 +19,12 @@ public final class AnswerDocuments {
             String source,
             boolean canReplicate,
 
-            @Says("Why not, for programs; null when it can.")
-            Optional<String> code,
+            @Says("The refusal code; null if compatible.") Optional<String> code,
 
-            @Says("Why not, for people; null when it can.") Optional<String> reason) {}
+            @Says("The reason; null if compatible.") Optional<String> reason) {}
 
     /** What a server told. */
-    @Says("What a server told.")
+    @Says("The result of a query about a server.")
     public record Told(String instance, List<String> lines) {}
 
     /** One event of a server's log. */
@@ -36,8 +35,7 @@ public final class AnswerDocuments {
             long position,
             String text,
 
-            @Says(
-                    "Where the event after it begins, file:position; null where that was not asked, or it is the last one.")
+            @Says("file:position of the next event; null if not requested or there is none.")
             Optional<String> next) {}
 
     /** How long one probe took. */
@@ -47,7 +45,7 @@ public final class AnswerDocuments {
             String instance,
             long totalMicros,
             @Says("The part spent talking to the server.") long serverMicros,
-            @Says("Null when it was good.") Optional<String> failure) {
+            @Says("Null if the probe succeeded.") Optional<String> failure) {
 
         public static ProbeDocument of(ProbeSample sample) {
             return new ProbeDocument(
@@ -60,7 +58,7 @@ public final class AnswerDocuments {
     }
 
     /** A server's diagnosis changed. */
-    @Says("A server's diagnosis became another.")
+    @Says("A change in a server's diagnosis.")
     public record DiagnosisChange(String instance, Instant at, DiagnosisCode code) {
 
         public static DiagnosisChange of(AnalysisChangelog.Entry entry) {
@@ -69,12 +67,12 @@ public final class AnswerDocuments {
     }
 
     /** What is recovered without being asked. */
-    @Says("What is recovered without being asked, as this node is configured.")
+    @Says("This node's automatic recovery filters.")
     public record RecoveryFilters(
             @Says("Clusters whose primary is replaced.") List<String> primary,
 
             @Says("Clusters whose intermediate sources are replaced.")
             List<String> intermediate,
 
-            @Says("Hosts that are left alone.") List<String> ignoredHosts) {}
+            @Says("Hosts that recoveries ignore.") List<String> ignoredHosts) {}
 }

@@ -6,14 +6,13 @@ import java.time.Instant;
 import java.util.Optional;
 
 /** Somebody changed something. */
-@Says("Somebody changed something.")
+@Says("An audit entry.")
 public record AuditDocument(
-        @Says("Counts up, the same on every node.") long id,
+        @Says("A sequence number, the same on every node.") long id,
         Instant at,
         @Says("What kind of change.") String type,
 
-        @Says("The server it was about; null when it was about none.")
-        Optional<String> instance,
+        @Says("The affected server, if any.") Optional<String> instance,
 
         @Says("User, address, or both; null when neither is known.")
         Optional<String> by,

@@ -7,15 +7,15 @@ import io.quorate.model.ThreadState;
 import java.util.Optional;
 
 /** One replication link as its replica reports it. */
-@Says("One replication link as its replica reports it.")
+@Says("A replication channel, as the replica reports it.")
 public record ChannelDocument(
         @Says("Empty for the default channel.") String name,
         String source,
 
-        @Says("Cut off from its source by an operator or a recovery.")
+        @Says("Detached from its source by an operator or a recovery.")
         boolean isDetached,
 
-        @Says("The account it connects with; null when it may not be seen.")
+        @Says("The replication user; null if it cannot be read.")
         Optional<String> user,
 
         ThreadState ioThread,
@@ -36,13 +36,13 @@ public record ChannelDocument(
         Optional<String> retrievedGtids,
         @Says("Null while it is not known.") Optional<Long> lagSeconds,
 
-        @Says("The delay that somebody asked for; 0 for none.")
+        @Says("The configured replication delay; 0 for none.")
         long delaySeconds,
 
         boolean isFiltered) {
 
     /** A place in a server's logs. */
-    @Says("A place in a server's logs.")
+    @Says("Binary or relay log coordinates.")
     public record Coordinates(String file, long position) {
 
         static Optional<Coordinates> of(BinlogCoordinates place) {

@@ -14,48 +14,47 @@ import java.util.Optional;
 /** One replication cluster. */
 @Says("One replication cluster: the servers that replicate from each other.")
 public record ClusterDocument(
-        @Says("host:port of its head; changes with a failover.")
+        @Says("host:port of the primary; changes with a failover.")
         String name,
 
-        @Says("Stays the same when its head changes; null until it is certain that it is a cluster of its own.")
+        @Says("Stable across failovers; null until the cluster has been identified.")
         Optional<String> id,
 
-        @Says("What people call it; its name where nobody named it.")
+        @Says("The alias, or the cluster name if there is none.")
         String alias,
 
-        @Says("An alias that it claims and another cluster has; null when there is none.")
+        @Says("Set if another cluster already has this cluster's alias.")
         Optional<Dispute> aliasDispute,
 
-        @Says("Where applications reach its primary; null when no query tells.")
+        @Says("The result of DetectClusterDomainQuery, if any.")
         Optional<String> domain,
 
         @Says("healthy, degraded or failing; downtimed servers do not count.")
         String health,
 
-        @Says("Null when no head is known.") Optional<String> primary,
+        @Says("Null when no primary is known.") Optional<String> primary,
         @Says("How many servers it has.") int size,
 
-        @Says("How many of them have a problem and no downtime.")
+        @Says("The number of servers with a problem and no downtime.")
         int troubled,
 
-        @Says("Null when it has none now.") Optional<ClusterDowntimeDocument> downtime,
+        @Says("Null if none is active.") Optional<ClusterDowntimeDocument> downtime,
 
-        @Says("Whether a lost primary is replaced without being asked.")
+        @Says("Whether a failed primary is recovered automatically.")
         boolean recoversPrimary,
 
-        @Says("Whether a lost intermediate source is replaced without being asked.")
+        @Says("Whether a failed intermediate source is recovered automatically.")
         boolean recoversIntermediate,
 
         List<DiagnosisDocument> diagnoses) {
 
     /** Two clusters claim one alias. */
-    @Says("Two clusters claim one alias. Whoever has it keeps it.")
+    @Says("Two clusters claim one alias. The current holder keeps it.")
     public record Dispute(
             @Says("The alias.") String alias,
             @Says("The name of the cluster that has it.") String holder,
 
-            @Says("What it is about and what to do, for people.")
-            String sentence) {}
+            @Says("The conflict and its remedy.") String sentence) {}
 
     /** Which clusters are recovered without being asked. */
     public record Recovers(boolean primary, boolean intermediate) {}

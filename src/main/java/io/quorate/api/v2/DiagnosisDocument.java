@@ -21,25 +21,25 @@ public record DiagnosisDocument(
         String clusterAlias,
         @Says("One sentence.") String description,
 
-        @Says("Whether a recovery may begin by itself, as far as the diagnosis goes.")
+        @Says("Whether the diagnosis allows automatic recovery.")
         boolean isActionable,
 
-        @Says("What may be done about it by its evidence.") String action,
+        @Says("The action that the evidence allows.") String action,
 
-        @Says("Why the leader does not do so; null when nothing is in the way, and on other nodes.")
+        @Says("Why the leader does not act; null if nothing blocks it, and on followers.")
         Optional<String> refusal,
 
-        @Says("A downtime keeps automation away from it.") boolean isDowntimed,
+        @Says("A downtime suppresses automatic recovery.") boolean isDowntimed,
         List<WarningDocument> warnings,
-        @Says("What it rests on.") List<EvidenceDocument> evidence,
+        @Says("The evidence for the diagnosis.") List<EvidenceDocument> evidence,
         ReplicaCountsDocument replicas) {
 
     /** What is not wrong yet, but will be in the way one day. */
-    @Says("What is not wrong yet, but will be in the way one day.")
+    @Says("Warnings about the topology's structure.")
     public record WarningDocument(StructureWarning code, String meaning) {}
 
     /** Something a server said, or failed to say. */
-    @Says("Something a server said, or failed to say.")
+    @Says("One observation of a server.")
     public record EvidenceDocument(String instance, Instant at, String sentence) {
 
         static EvidenceDocument of(Evidence evidence) {

@@ -4,7 +4,7 @@ import java.time.Instant;
 import java.util.Optional;
 
 /** How long something holds, who says so and why. */
-@Says("How long it holds, who says so and why.")
+@Says("The duration, owner and reason.")
 public record DowntimeRequest(
         String reason,
 

@@ -8,18 +8,18 @@ import java.util.Optional;
  * Everything the page shows, as {@link io.quorate.api.FleetJson} writes it; here only described. A test holds the two
  * against each other.
  */
-@Says("Everything the page shows.")
+@Says("The fleet overview for the web UI.")
 public record FleetDocument(
         Instant now,
         FleetNode node,
         boolean recoveriesEnabled,
         List<FleetCluster> clusters,
 
-        @Says("Running ones, and the newest of the ended ones; newest first.")
+        @Says("Running and recent recoveries, newest first.")
         List<ProgressDocument> recoveries) {
 
     /** The node that was asked. */
-    @Says("The node that was asked.")
+    @Says("The responding node.")
     public record FleetNode(
             String hostname,
             String version,
@@ -29,16 +29,15 @@ public record FleetDocument(
             @Says("Null while no leader is known.") Optional<String> leader) {}
 
     /** One cluster. */
-    @Says("One cluster as the page shows it.")
+    @Says("A cluster, for the web UI.")
     public record FleetCluster(
             String name,
             String alias,
 
-            @Says("Stays the same when its head changes; null until it is certain that it is a cluster of its own.")
+            @Says("Stable across failovers; null until the cluster has been identified.")
             Optional<String> id,
 
-            @Says("What it is about when another cluster has the alias that it claims; null when none has.")
-            Optional<String> aliasDispute,
+            @Says("The alias conflict, if any.") Optional<String> aliasDispute,
 
             @Says("healthy, degraded or failing.") String health,
             String domain,
@@ -66,7 +65,7 @@ public record FleetDocument(
             List<String> evidence) {}
 
     /** One server. */
-    @Says("One server as the page shows it; null is not known.")
+    @Says("A server, for the web UI; null means unknown.")
     public record FleetMember(
             String key,
             String host,
@@ -87,7 +86,7 @@ public record FleetDocument(
             String promotionRule,
             Optional<Boolean> isReplicating,
 
-            @Says("In its replication group, such as ONLINE; null when it is in none.")
+            @Says("The Group Replication member state, such as ONLINE; null outside a group.")
             Optional<String> groupState,
 
             Optional<Long> lagSeconds,

@@ -15,50 +15,50 @@ import java.util.List;
 import java.util.Optional;
 
 /** One server: where it stands, how it fares, what it said of itself and what people said of it. */
-@Says("One MySQL server: where it stands, how it fares, what it said of itself and what people said of it.")
+@Says("A MySQL server: its place in the topology, health, probed state and metadata.")
 public record InstanceDocument(
-        @Says("host:port; how it is named everywhere.") String key,
+        @Says("host:port, which identifies the server.") String key,
         String host,
         int port,
 
-        @Says("What its own query calls it; null when none is configured.")
+        @Says("The result of DetectInstanceAliasQuery, if any.")
         Optional<String> alias,
 
         @Says("The name of its replication cluster.") String cluster,
         String clusterAlias,
-        @Says("What it replicates from; null for the head.") Optional<String> source,
-        @Says("Who replicates directly from it.") List<String> replicas,
-        @Says("0 for the head of its cluster.") int depth,
+        @Says("The source; null for the primary.") Optional<String> source,
+        @Says("The direct replicas.") List<String> replicas,
+        @Says("0 for the primary.") int depth,
         boolean isPrimary,
 
-        @Says("It and its source replicate from each other.")
+        @Says("The server and its source replicate from each other.")
         boolean isCoPrimary,
 
-        @Says("ok, lag, nonreplicating, unchecked or invalid: the worst that holds.")
+        @Says("ok, lag, nonreplicating, unchecked or invalid: the worst that applies.")
         String status,
 
-        @Says("What is wrong with it by itself.") List<Problem> problems,
+        @Says("The server's own problems.") List<Problem> problems,
 
-        @Says("Both replication threads run; null when it is no replica or was never reached.")
+        @Says("Both replication threads run; null for a server that is not a replica or was never reached.")
         Optional<Boolean> isReplicating,
 
-        @Says("Null while it is not known, which is not 0.") Optional<Long> lagSeconds,
+        @Says("Null if unknown.") Optional<Long> lagSeconds,
         Reach reach,
         PlaceDocument place,
 
-        @Says("In force: registered, else its own query's, else neutral.")
+        @Says("The effective rule: registered, else from DetectPromotionRuleQuery, else neutral.")
         PromotionRule promotionRule,
 
         NotesDocument notes,
         @Says("Null when it was never reached.") Optional<ServerDocument> server) {
 
     /** How the latest attempts to reach it went. */
-    @Says("How this node's latest attempts to reach a server went.")
+    @Says("The latest probes of a server.")
     public record Reach(
-            @Says("Null when it was never tried.") Optional<Boolean> isReachable,
+            @Says("Null if never probed.") Optional<Boolean> isReachable,
             @Says("Why the latest attempt failed.") Optional<String> failure,
             Optional<Instant> failingSince,
-            @Says("When the last good probe began.") Optional<Instant> lastSeen) {
+            @Says("When the last successful probe began.") Optional<Instant> lastSeen) {
 
         static Reach of(Observation observation) {
             return new Reach(
@@ -70,7 +70,7 @@ public record InstanceDocument(
     }
 
     /** Where it stands in the world. */
-    @Says("Where a server stands; a part is null when nothing is configured to tell.")
+    @Says("A server's location; a field is null if its detection is not configured.")
     public record PlaceDocument(Optional<String> dataCenter, Optional<String> region, Optional<String> environment) {
 
         static PlaceDocument of(Place place) {

@@ -6,11 +6,11 @@ import java.time.Instant;
 import java.util.Optional;
 
 /** The node that was asked. */
-@Says("The node that was asked.")
+@Says("The responding node.")
 public record NodeDocument(
         String hostname,
         String version,
-        @Says("Where it keeps its state.") String database,
+        @Says("Where the node stores its state.") String database,
         Instant startedAt,
         boolean isHealthy,
         @Says("Why it is not healthy; null when it is.") Optional<String> trouble,

@@ -5,35 +5,35 @@ import java.util.Map;
 import java.util.Optional;
 
 /** The group as one node knows it, as {@link io.quorate.api.GroupJson} writes it; here only described. */
-@Says("The group as this node knows it.")
+@Says("This node's view of the Raft cluster.")
 public record NodeGroupDocument(
-        @Says("The id it was founded with; null before this node heard of it.")
+        @Says("The Raft cluster ID; null until this node learns it.")
         Optional<String> group,
 
-        @Says("The id of the node that was asked.") String self,
+        @Says("The ID of the responding node.") String self,
         String bind,
         String advertise,
         @Says("Leader, Follower, Candidate or Learner.") String role,
         boolean healthy,
         long term,
         @Says("Null while none is known.") Optional<String> leader,
-        @Says("Where the leader's HTTP is.") Optional<String> leaderUri,
+        @Says("The leader's HTTP address.") Optional<String> leaderUri,
         Optional<String> leadingSince,
 
-        @Says("Since it heard of the leader, or as leader of a majority.")
+        @Says("Time since the last contact with the leader or, on the leader, with a majority.")
         Optional<Long> lastContactMillis,
 
         GroupLog log,
         long pendingProposals,
         Optional<GroupDisk> disk,
 
-        @Says("Why this node is no member any more; null when it is one.")
+        @Says("Why this node was removed; null while it is a member.")
         Optional<String> removed,
 
         List<GroupMember> members) {
 
     /** What the node has of the log. */
-    @Says("What the node has of the log.")
+    @Says("The node's Raft log.")
     public record GroupLog(
             long firstIndex,
             long lastIndex,
@@ -45,11 +45,11 @@ public record NodeGroupDocument(
             long configurationIndex) {}
 
     /** How fast its disk is. */
-    @Says("How fast its disk is.")
+    @Says("The node's disk latency.")
     public record GroupDisk(Optional<Long> lastAppendMillis, long slowAppends, Optional<Long> slowestMillis) {}
 
     /** One of its members. */
-    @Says("A member as this node knows it; null is not known.")
+    @Says("This node's view of a member; null means unknown.")
     public record GroupMember(
             String id,
             String address,
@@ -61,17 +61,21 @@ public record NodeGroupDocument(
             Optional<Long> lastContactMillis,
             int priority,
             Optional<Long> matchIndex,
-            @Says("How many entries it lacks.") Optional<Long> behind,
+
+            @Says("The number of log entries that the member lacks.")
+            Optional<Long> behind,
+
             Optional<String> version,
             Map<String, String> labels) {}
 
     /** A change of the group was carried out. */
-    @Says("A change of the group was carried out.")
+    @Says("A completed change to the Raft cluster.")
     public record GroupChanged(
             @Says("For people.") String message,
 
-            @Says("The member it was about, or that leads now; null for a snapshot.")
+            @Says("The affected member or new leader; null for a snapshot.")
             Optional<String> member,
 
-            @Says("Of a snapshot; null for other changes.") Optional<Long> index) {}
+            @Says("The snapshot's log index; null for other changes.")
+            Optional<Long> index) {}
 }

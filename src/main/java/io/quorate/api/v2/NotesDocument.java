@@ -10,12 +10,11 @@ import java.util.Map;
 import java.util.Optional;
 
 /** What people and earlier recoveries said of one server. */
-@Says("What people and earlier recoveries said of a server.")
+@Says("Metadata that operators and recoveries set on a server.")
 public record NotesDocument(
-        @Says("Null when it has none of its own now.") Optional<DowntimeDocument> downtime,
+        @Says("The server's own downtime, if active.") Optional<DowntimeDocument> downtime,
 
-        @Says("That of its whole cluster; null when it has none now.")
-        Optional<ClusterDowntimeDocument> clusterDowntime,
+        @Says("The cluster's downtime, if active.") Optional<ClusterDowntimeDocument> clusterDowntime,
 
         @Says("Null when it is not in maintenance now.") Optional<MaintenanceDocument> maintenance,
 
@@ -24,7 +23,7 @@ public record NotesDocument(
 
         @Says("Tag to value; the value may be empty.") Map<String, String> tags,
 
-        @Says("The name others shall use to replicate from it; null for its own.")
+        @Says("The host name that replicas use for this source, if overridden.")
         Optional<String> advertisedHost) {
 
     public static NotesDocument of(Annotations annotations, Instant now) {
@@ -38,7 +37,7 @@ public record NotesDocument(
     }
 
     /** A downtime that holds now. */
-    @Says("Somebody's word that a server's trouble is known and must not be acted upon.")
+    @Says("A period during which a server's failures are not recovered automatically.")
     public record DowntimeDocument(String instance, String owner, String reason, Instant since, Instant until) {
 
         public static DowntimeDocument of(Downtime downtime) {
@@ -48,7 +47,7 @@ public record NotesDocument(
     }
 
     /** A downtime of a whole cluster that holds now. */
-    @Says("Somebody's word that nothing in a cluster is to be repaired unasked. Commands treat its servers as ever.")
+    @Says("A period without automatic recoveries in a cluster. Manual commands are not affected.")
     public record ClusterDowntimeDocument(String owner, String reason, Instant since, Instant until) {
 
         public static ClusterDowntimeDocument of(ClusterDowntime downtime) {
@@ -64,7 +63,7 @@ public record NotesDocument(
             String owner,
             String reason,
             Instant since,
-            @Says("Null when it holds until it is ended.") Optional<Instant> until) {
+            @Says("Null if the lock does not expire.") Optional<Instant> until) {
 
         public static MaintenanceDocument of(Maintenance maintenance) {
             return new MaintenanceDocument(

@@ -9,19 +9,22 @@ import java.util.Optional;
 /** A kind of operation on servers. */
 @Says("A kind of operation on servers.")
 public record OperationDocument(
-        @Says("What a request names it by.") String operation,
+        @Says("The name to use in a request.") String operation,
         String summary,
-        @Says("What 'instance' is.") String instance,
-        @Says("What 'target' is; null when it takes none.") Optional<String> target,
-        @Says("It cannot do without a target.") boolean needsTarget,
+        @Says("The role of 'instance'.") String instance,
+
+        @Says("The role of 'target'; null if the operation takes none.")
+        Optional<String> target,
+
+        @Says("Whether 'target' is required.") boolean needsTarget,
         List<Option> options) {
 
     /** Something more that a kind takes. */
-    @Says("Something more that a kind takes.")
+    @Says("An option of an operation.")
     public record Option(
             String name,
 
-            @Says("text, number, seconds, flag, transactions (a set of global ids), or the words it takes.")
+            @Says("text, number, seconds, flag, transactions (a GTID set), or the allowed values.")
             String kind,
 
             boolean isRequired) {}
@@ -29,34 +32,31 @@ public record OperationDocument(
     /** An operation to carry out. */
     @Says("An operation to carry out.")
     public record OperationRequest(
-            @Says("One that GET /api/v2/operations lists.") String operation,
+            @Says("A name from GET /api/v2/operations.") String operation,
 
-            @Says("host:port of the server that it is about.")
-            String instance,
+            @Says("host:port of the server to operate on.") String instance,
 
             @Says("host:port of the other server.") Optional<String> target,
 
-            @Says("By the names that the kind lists; all as texts.")
-            Optional<Map<String, String>> options,
+            @Says("Option values by name, as strings.") Optional<Map<String, String>> options,
 
-            @Says("Of a dry run: carry it out only if exactly that would still be done.")
+            @Says("The plan ID from a dry run; the request is refused if the plan has changed.")
             Optional<String> planId) {}
 
     /** What would be done. */
     @Says("What would be done; nothing was changed.")
     public record PlanDocument(
-            @Says("Repeat the request with it, and without dryRun, to have exactly this done.")
+            @Says("Repeat the request with this ID and without dryRun to run exactly this plan.")
             String planId,
 
             String operation,
 
-            @Says("In their order; those of one stage run side by side.")
+            @Says("The steps in order; steps of one stage run in parallel.")
             List<PlannedStep> steps,
 
-            @Says("The tree as it would be.") List<String> tree,
+            @Says("The resulting topology.") List<String> tree,
 
-            @Says("Servers that were meant too and would stay as they are.")
-            List<Left> left,
+            @Says("Selected servers that would be skipped.") List<Left> left,
 
             List<String> risks) {
 
@@ -87,7 +87,7 @@ public record OperationDocument(
     }
 
     /** A server and a sentence. */
-    @Says("A server and a sentence about it.")
+    @Says("A server and an explanation.")
     public record Left(String instance, String reason) {
 
         public static List<Left> of(Map<InstanceKey, String> sentences) {
@@ -103,12 +103,11 @@ public record OperationDocument(
             String operation,
             @Says("Every step was done.") boolean isDone,
 
-            @Says("Servers that have the source they were to get.")
+            @Says("Servers that now replicate from the intended source.")
             List<String> moved,
 
-            @Says("Servers that were meant too and stay as they are.")
-            List<Left> left,
+            @Says("Selected servers that were skipped.") List<Left> left,
 
-            @Says("The state each server was left in whose steps were not all done.")
+            @Says("The state of each server whose steps did not complete.")
             List<Left> failed) {}
 }

@@ -13,38 +13,35 @@ import java.util.List;
 import java.util.Optional;
 
 /** What becomes of one failure. */
-@Says("What becomes of the failure of one server: every gate that a recovery passes, and what it would do.")
+@Says("The preconditions and expected result of recovering one server.")
 public record OutlookDocument(
         String instance,
         DiagnosisCode code,
 
-        @Says("The server has not failed: this is what would come if it died now.")
+        @Says("The server has not failed; this is a prediction.")
         boolean isSupposed,
 
-        @Says("A recovery begins without being asked.") boolean isRepaired,
+        @Says("A recovery starts automatically.") boolean isRepaired,
 
-        @Says("The first gate that does not let it through; null when all do.")
-        Optional<Gate> obstacle,
+        @Says("The first failed precondition, if any.") Optional<Gate> obstacle,
 
-        @Says("Every gate, in the order in which they are asked.")
-        List<CheckDocument> checks,
+        @Says("All preconditions, in evaluation order.") List<CheckDocument> checks,
 
-        @Says("Who would take its place; null when nobody can.")
+        @Says("The expected successor; null if there is no candidate.")
         Optional<String> successor,
 
-        @Says("What was thought of each replica, best first.")
-        List<VerdictDocument> candidates,
+        @Says("The assessment of each replica, best first.") List<VerdictDocument> candidates,
 
-        @Says("Transactions that are known to stay behind, a sentence each.")
-        List<String> losses,
+        @Says("Transactions that are known to be lost.") List<String> losses,
 
-        @Says("Replicas that could not follow.") List<Left> left,
+        @Says("Replicas that could not replicate from the successor.")
+        List<Left> left,
 
-        @Says("In their order; those of one stage run side by side.")
+        @Says("The steps in order; steps of one stage run in parallel.")
         List<PlannedStep> steps) {
 
     /** What became of one gate. */
-    @Says("What became of one gate.")
+    @Says("The result of one precondition.")
     public record CheckDocument(
             Gate gate,
             String question,
@@ -53,10 +50,10 @@ public record OutlookDocument(
             @Says("One sentence with the values that decided.")
             String seen,
 
-            @Says("The keys of the configuration or the command that govern it; null where none does.")
+            @Says("The configuration keys or command that control the precondition, if any.")
             Optional<String> setBy,
 
-            @Says("What to do to have it passed; null when it is, or when only time helps.")
+            @Says("The remedy; null if the precondition is met or only waiting helps.")
             Optional<String> remedy) {
 
         static CheckDocument of(Check check) {
@@ -71,13 +68,12 @@ public record OutlookDocument(
     }
 
     /** What was thought of a replica. */
-    @Says("What was thought of a replica.")
+    @Says("The assessment of a replica.")
     public record VerdictDocument(
             String instance,
             boolean isChosen,
 
-            @Says("It may not be promoted, rather than merely comes after another.")
-            boolean isBarred,
+            @Says("The replica cannot be promoted at all.") boolean isBarred,
 
             List<String> reasons) {
 

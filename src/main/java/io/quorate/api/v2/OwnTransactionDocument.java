@@ -6,15 +6,14 @@ import java.util.List;
 import java.util.Optional;
 
 /** A transaction that one server has and nobody else. */
-@Says("A transaction that one server has and nobody else, for another server to be given.")
+@Says("An errant transaction, as statements to replay on another server.")
 public record OwnTransactionDocument(
-        @Says("Its global transaction id.") String gtid,
+        @Says("The GTID.") String gtid,
         Instant committedAt,
         String file,
         long position,
 
-        @Says(
-                "In their order, without semicolons. Changes of rows are BINLOG statements, with a comment on what they change.")
+        @Says("In order, without semicolons. Row changes are BINLOG statements with an explanatory comment.")
         List<String> statements,
 
         @Says("Why it cannot be given as statements; null when it can.")

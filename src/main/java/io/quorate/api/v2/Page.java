@@ -4,12 +4,12 @@ import java.util.List;
 import java.util.Optional;
 
 /** A part of a list. */
-@Says("A part of a list.")
+@Says("One page of a list.")
 public record Page<T>(
-        @Says("This part, in the order of the list.") List<T> items,
-        @Says("How many the whole list has now.") long total,
+        @Says("The items on this page.") List<T> items,
+        @Says("The number of items in the whole list.") long total,
 
-        @Says("Path and query of the next part; null when this is the last one.")
+        @Says("Path and query of the next page; null on the last page.")
         Optional<String> next) {
 
     public Page {

@@ -12,39 +12,38 @@ import java.util.Map;
 import java.util.Optional;
 
 /** The settings that hold for one cluster. */
-@Says("The settings that hold for one cluster, and who decides on each.")
+@Says("A cluster's effective settings and their origins.")
 public record PolicyDocument(
-        @Says("host:port of its head; changes with a failover.")
+        @Says("host:port of the primary; changes with a failover.")
         String cluster,
 
-        @Says("Stays the same when its head changes.") Optional<String> id,
+        @Says("Stable across failovers.") Optional<String> id,
         List<SettingDocument> settings) {
 
     /** One setting. */
-    @Says("One setting as it holds for a cluster.")
+    @Says("One effective setting of a cluster.")
     public record SettingDocument(
             String name,
             String value,
 
-            @Says("Whether it was set for the cluster alone, or stands in the configuration of the node that answers.")
+            @Says("Whether the value is a cluster override or comes from the responding node's configuration.")
             Source source,
 
-            @Says("The keys of the configuration that decide where nothing is set for a cluster.")
+            @Says("The configuration keys that apply without an override.")
             List<String> keys,
 
-            @Says("What it may be.") String expected,
+            @Says("The allowed values.") String expected,
             String description) {}
 
     /** Settings to be made, and no others. */
-    @Says("What is to be set for a cluster alone; everything else is as configured.")
+    @Says("The overrides of a cluster; they replace all existing ones.")
     public record PolicyRequest(
-            @Says("Name to value, all as texts.") Map<String, String> settings) {}
+            @Says("Values by name, as strings.") Map<String, String> settings) {}
 
     /** Settings to be changed. */
-    @Says("What is to be changed in the policy of a cluster; everything else stays as it is.")
+    @Says("Changes to a cluster's overrides; other overrides are kept.")
     public record PolicyChange(
-            @Says("Name to value, all as texts; null for what is to be as configured again.")
-            @JsonSetter(contentNulls = Nulls.SET)
+            @Says("Values by name, as strings; null removes an override.") @JsonSetter(contentNulls = Nulls.SET)
             Map<String, Optional<String>> settings) {}
 
     /** @param settings what is set for the cluster alone */

@@ -5,14 +5,16 @@ import java.util.List;
 import java.util.Optional;
 
 /** Servers that a script names together. */
-@Says("Servers that a script names together, such as those behind one load balancer.")
+@Says("A named set of servers, such as those behind one load balancer.")
 public record PoolDocument(
         String name,
         List<String> instances,
         Instant registeredAt,
-        @Says("It lapses then, unless it is set again.") Instant expiresAt,
 
-        @Says("The greatest known lag of those of its servers that answer; null when none is known.")
+        @Says("When the pool expires unless it is submitted again.")
+        Instant expiresAt,
+
+        @Says("The highest known lag of the reachable members, if any.")
         Optional<Long> lagSeconds) {
 
     /** The members of a pool. */

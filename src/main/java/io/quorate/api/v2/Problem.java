@@ -5,18 +5,17 @@ import java.util.Optional;
 /** Why a request was not served; {@code application/problem+json} of RFC 9457. */
 @Says("Why a request was not served (RFC 9457).")
 public record Problem(
-        @Says("Stable: urn:quorate:problem: and the code; what programs should look at.")
+        @Says("urn:quorate:problem: followed by a stable code. Programs should match on this field.")
         String type,
 
         @Says("The kind of problem, the same each time.") String title,
         @Says("The HTTP status.") int status,
 
-        @Says("What is wrong this time, with the values seen.")
-        String detail,
+        @Says("The cause of this occurrence.") String detail,
 
         @Says("What to do about it.") String remedy,
 
-        @Says("The id of a request that changes something: repeated with it, it takes effect once. Null for reads.")
+        @Says("The request ID of a change; retries with this ID take effect once. Null for reads.")
         Optional<String> requestId) {
 
     static final String URN = "urn:quorate:problem:";

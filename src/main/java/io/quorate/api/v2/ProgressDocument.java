@@ -5,7 +5,7 @@ import java.util.List;
 import java.util.Optional;
 
 /** A recovery as it goes on, as {@link io.quorate.api.RecoveryProgressJson} writes it; here only described. */
-@Says("A recovery as the page shows it.")
+@Says("A recovery, for the web UI.")
 public record ProgressDocument(
         long id,
         String uid,
@@ -15,12 +15,12 @@ public record ProgressDocument(
         String analysis,
         String description,
         List<String> evidence,
-        @Says("Which carries it out.") String node,
+        @Says("The node that runs the recovery.") String node,
         Instant startedAt,
         @Says("Null while it runs.") Optional<Instant> endedAt,
         @Says("How long it took; null while it runs.") Optional<Long> millis,
         @Says("Null while it runs.") Optional<Boolean> isSuccessful,
-        @Says("Null when nobody was promoted.") Optional<String> successor,
+        @Says("Null if no server was promoted.") Optional<String> successor,
         List<String> lostReplicas,
         List<String> errors,
         boolean isAcknowledged,
@@ -28,17 +28,17 @@ public record ProgressDocument(
         @Says("Oldest first.") List<ProgressStep> steps) {
 
     /** Who has looked at it. */
-    @Says("Who has looked at it.")
+    @Says("Who acknowledged the recovery.")
     public record ProgressAcknowledgement(String owner, String comment, Instant at) {}
 
     /** What happened in it. */
-    @Says("What happened in a recovery.")
+    @Says("A step of a recovery.")
     public record ProgressStep(
             long id,
-            @Says("Of the recovery.") String uid,
+            @Says("The recovery's UID.") String uid,
             Instant at,
 
-            @Says("Since it was registered; below 0 for what led to it.")
+            @Says("Time since the recovery was registered; negative for earlier events.")
             long millis,
 
             String message) {}

@@ -3,18 +3,16 @@ package io.quorate.api.v2;
 import io.quorate.readmodel.Quarantined;
 
 /** A server that came back after a recovery with transactions of its own. */
-@Says("A server that came back after a recovery, and has transactions that nobody else has.")
+@Says("A server that returned after a recovery with errant transactions.")
 public record QuarantinedDocument(
         String instance,
-        @Says("Who serves now where it did.") String successor,
+        @Says("The server that replaced it.") String successor,
 
-        @Says("Its own transactions, as a set of global transaction ids.")
-        String transactions,
+        @Says("The errant GTID set.") String transactions,
 
-        @Says("How many they are.") long count,
+        @Says("The number of errant transactions.") long count,
 
-        @Says("Whether it takes no writes, so that they do not become more.")
-        boolean isReadOnly,
+        @Says("Whether the server is read-only.") boolean isReadOnly,
 
         @Says("The recovery that left it behind.") String recovery) {
 

@@ -16,18 +16,17 @@ import java.util.Optional;
 import java.util.function.Function;
 
 /** Whether a cluster would survive the death of its primary. */
-@Says("Whether a cluster would survive the death of its primary, and of each source in between.")
+@Says("Whether a cluster would recover from a failure of its primary or an intermediate source.")
 public record ReadinessDocument(
         ReadinessSummary summary,
 
-        @Says("What would become of its primary; null when none is known.")
+        @Says("The prediction for the primary; null if none is known.")
         Optional<OutlookDocument> primary,
 
-        @Says("What would become of the other servers that have replicas.")
-        List<OutlookDocument> intermediates) {
+        @Says("The predictions for intermediate sources.") List<OutlookDocument> intermediates) {
 
     /** The same in a few words. */
-    @Says("Whether a cluster would survive the death of its primary, in a few words.")
+    @Says("A summary of a cluster's failover readiness.")
     public record ReadinessSummary(
             String cluster,
             String alias,
@@ -35,26 +34,24 @@ public record ReadinessDocument(
             @Says("left_alone is a cluster with a downtime, or a lone server with one, such as a replaced primary.")
             Readiness.State state,
 
-            @Says("Who would take over, or what keeps everybody from it.")
+            @Says("The expected successor, or why there is none.")
             String sentence,
 
-            @Says("The first gate that does not let a recovery through; null when all do.")
-            Optional<Gate> obstacle,
+            @Says("The first failed precondition, if any.") Optional<Gate> obstacle,
 
             @Says("What to do about it; null when there is nothing to be done.")
             Optional<String> remedy,
 
             @Says("Null when no primary is known.") Optional<String> primary,
 
-            @Says("Its primary does not answer: this is no supposition.")
-            boolean hasFailed,
+            @Says("The primary is unreachable now.") boolean hasFailed,
 
-            @Says("Null when nobody would take over.") Optional<String> successor,
+            @Says("Null if there is no candidate.") Optional<String> successor,
 
-            @Says("What of the newest transactions would be lost with the primary.")
+            @Says("The expected data loss if the primary failed.")
             String risk,
 
-            @Says("The most that is lost of the commits that clients saw succeed; null when no primary is known.")
+            @Says("The worst-case loss of acknowledged commits; null if no primary is known.")
             Optional<MaxLoss> maxLoss,
 
             @Says("Replicas that may be promoted instead, if the successor lacks the last transactions.")
@@ -62,7 +59,7 @@ public record ReadinessDocument(
 
             @Says("Null when no primary is known.") Optional<ReadinessStall> stall,
 
-            @Says("What to see to by daylight.") List<ReadinessWarning> warnings) {
+            @Says("Warnings that do not block a recovery.") List<ReadinessWarning> warnings) {
 
         public static ReadinessSummary of(Readiness readiness) {
             Optional<Check> obstacle = readiness.head().flatMap(Outlook::obstacle);
@@ -93,14 +90,14 @@ public record ReadinessDocument(
     }
 
     /** How a silent primary is treated. */
-    @Says("How long a primary that is silent, but does not refuse connections, is waited for.")
+    @Says("How long a failover waits for a primary that hangs without refusing connections.")
     public record ReadinessStall(
             StallPolicy.Case kind,
 
             @Says("The old primary cannot acknowledge a commit, so PrimaryStallSeconds does not apply.")
             boolean isFast,
 
-            @Says("The least silence before a failover.") long waitMilliseconds,
+            @Says("The minimum wait before a failover.") long waitMilliseconds,
 
             String reason) {
 
@@ -111,20 +108,20 @@ public record ReadinessDocument(
     }
 
     /** Something that will be regretted. */
-    @Says("Something that does not keep a cluster from being recovered, but will be regretted.")
+    @Says("A risk that does not block a recovery.")
     public record ReadinessWarning(Warning.Kind kind, String sentence) {}
 
     /** All clusters. */
-    @Says("Whether each cluster would survive the death of its primary.")
+    @Says("The failover readiness of every cluster.")
     public record FleetReadiness(
             Instant now,
 
-            @Says("None would be left without a primary; false while none is known.")
+            @Says("No cluster would be left without a primary; false if no cluster is known.")
             boolean isReady,
 
             @Says("Worst first.") List<ReadinessSummary> clusters,
 
-            @Says("Entries of filters that find nothing that is known: mistyped, or out of date.")
+            @Says("Filter entries that match nothing, and may be mistyped or outdated.")
             List<IdleEntryDocument> idleEntries) {
 
         public static FleetReadiness of(Instant now, List<Readiness> clusters, List<IdleEntry> idle) {
@@ -147,9 +144,9 @@ public record ReadinessDocument(
     }
 
     /** An entry that finds nothing. */
-    @Says("An entry of a filter that finds nothing.")
+    @Says("A filter entry that matches nothing.")
     public record IdleEntryDocument(
-            @Says("Of the configuration.") String key, String entry, String sentence) {}
+            @Says("The configuration key.") String key, String entry, String sentence) {}
 
     /** @param steps of an outlook, as the servers would be sent them */
     public static ReadinessDocument of(Readiness readiness, Function<Outlook, List<Preview.Line>> steps) {

@@ -15,8 +15,8 @@ import java.util.Optional;
 /** One recovery, running or ended. */
 @Says("One recovery, running or ended.")
 public record RecoveryDocument(
-        @Says("Counts up, the same on every node.") long id,
-        @Says("Unique for ever.") String uid,
+        @Says("A sequence number, the same on every node.") long id,
+        @Says("Globally unique.") String uid,
         RecoveryKind kind,
         FailureDocument failure,
         @Says("The node that runs it.") String node,
@@ -28,7 +28,7 @@ public record RecoveryDocument(
         Instant activeUntil,
 
         @Says("Null while it runs.") Optional<ResultDocument> result,
-        @Says("Null until somebody acknowledged it.") Optional<AcknowledgementDocument> acknowledgement) {
+        @Says("Null until acknowledged.") Optional<AcknowledgementDocument> acknowledgement) {
 
     /** What failed, as it was diagnosed at that time. */
     @Says("What failed, as it was diagnosed at that time.")
@@ -44,7 +44,7 @@ public record RecoveryDocument(
             String clusterAlias,
             List<String> replicas,
 
-            @Says("The operator's command; null for what was diagnosed.")
+            @Says("The operator's command; null for a detected failure.")
             Optional<String> command) {
 
         static FailureDocument of(FailureSummary failure) {
@@ -66,7 +66,10 @@ public record RecoveryDocument(
             boolean isSuccessful,
             @Says("Null when nothing was promoted.") Optional<String> successor,
             @Says("Servers that were changed.") List<String> participants,
-            @Says("Replicas that could not follow.") List<String> lostReplicas,
+
+            @Says("Replicas that could not replicate from the successor.")
+            List<String> lostReplicas,
+
             List<String> errors,
 
             @Says("What only the failed primary had; null when nothing is known to be lost.")
@@ -84,28 +87,27 @@ public record RecoveryDocument(
     }
 
     /** What a failed primary had executed and no replica that answered had received. */
-    @Says("Transactions that a failed primary is known to have executed and that no replica that answered had received."
-            + " What it executed after the moment given is not known, and may be lost too.")
+    @Says(
+            "Transactions that the failed primary executed and no reachable replica received. Transactions after the given time are unknown and may also be lost.")
     public record LossDocument(
-            @Says("GTIDs as servers print them; without GTIDs the piece of the primary's binary log, in words.")
+            @Says("A GTID set or, without GTIDs, a range of the primary's binary log.")
             String transactions,
 
             @Says("How many; null without GTIDs.") Optional<Long> count,
 
-            @Says("When it was seen that they had been executed.")
-            Instant executedBy) {}
+            @Says("When the transactions were observed.") Instant executedBy) {}
 
     /** Somebody looked at it. */
-    @Says("Somebody looked at it.")
+    @Says("An acknowledgement of a recovery.")
     public record AcknowledgementDocument(String owner, String comment, Instant at) {}
 
     /** One thing that happened in it. */
-    @Says("One thing that happened in a recovery.")
+    @Says("A step of a recovery.")
     public record StepDocument(
             long id,
             Instant at,
 
-            @Says("Since the recovery was registered; below 0 for what led to it.")
+            @Says("Time since the recovery was registered; negative for earlier events.")
             long millis,
 
             String message) {
@@ -144,7 +146,7 @@ public record RecoveryDocument(
     }
 
     /** A recovery that was wanted and that something stood in the way of. */
-    @Says("A recovery that this node wanted and that something stood in the way of.")
+    @Says("A recovery that is blocked on this node.")
     public record BlockedDocument(
             String instance,
             String cluster,
@@ -154,7 +156,7 @@ public record RecoveryDocument(
 
             Instant at,
 
-            @Says("The earlier recovery; acknowledging that one lifts the block. Null when it is something else.")
+            @Says("The earlier recovery to acknowledge; null if the block has another cause.")
             Optional<Long> blockingRecoveryId,
 
             @Says("One sentence.") String reason) {

@@ -3,7 +3,7 @@ package io.quorate.api.v2;
 import java.util.Optional;
 
 /** What a name stands for. */
-@Says("What a name stands for.")
+@Says("A resolved host name.")
 public record ResolvedHost(String name, String host) {
 
     /** Whether a connection could be opened. */
@@ -11,5 +11,5 @@ public record ResolvedHost(String name, String host) {
     public record Reachability(
             String instance,
             boolean isConnectable,
-            @Says("Why not; null when it is.") Optional<String> failure) {}
+            @Says("The connection error, if any.") Optional<String> failure) {}
 }

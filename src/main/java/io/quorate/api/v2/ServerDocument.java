@@ -10,7 +10,7 @@ import java.util.List;
 import java.util.Optional;
 
 /** What a server said of itself when it was last reached. */
-@Says("What a server said of itself when it was last reached.")
+@Says("A server's state at its last successful probe.")
 public record ServerDocument(
         @Says("MySQL, MariaDB, Percona …") String flavor,
         String version,
@@ -22,12 +22,12 @@ public record ServerDocument(
         @Says("Null when it keeps no binary log.") Optional<BinaryLogDocument> binaryLog,
         GtidDocument gtid,
 
-        @Says("The default channel first; empty for a server that is no replica.")
+        @Says("The default channel first; empty if the server is not a replica.")
         List<ChannelDocument> channels,
 
         @Says("Null when the plugins are not loaded.") Optional<SemiSyncDocument> semiSync,
-        @Says("Null when it is in no replication group.") Optional<GroupDocument> group,
-        @Says("Who replicates from it, as it says itself.") List<String> reportedReplicas,
+        @Says("Null outside Group Replication.") Optional<GroupDocument> group,
+        @Says("The replicas that the server reports.") List<String> reportedReplicas,
         boolean usesPseudoGtid) {
 
     /** A server's own binary log. */
@@ -36,10 +36,9 @@ public record ServerDocument(
             String format,
             @Says("Null where the server has none.") Optional<String> rowImage,
 
-            @Says("Whether it logs again what it replicates.")
-            boolean logsReplicaUpdates,
+            @Says("Whether log_replica_updates is on.") boolean logsReplicaUpdates,
 
-            @Says("Where the next event goes.") Optional<ChannelDocument.Coordinates> end) {
+            @Says("The current binlog coordinates.") Optional<ChannelDocument.Coordinates> end) {
 
         static BinaryLogDocument of(BinaryLog log) {
             return new BinaryLogDocument(
@@ -51,14 +50,13 @@ public record ServerDocument(
     }
 
     /** Global transaction ids. */
-    @Says("Global transaction ids; a part is null when the server has no such thing or did not tell.")
+    @Says("GTID state; a field is null if unsupported or not reported.")
     public record GtidDocument(
             Optional<String> mode,
             Optional<String> executed,
             Optional<String> purged,
 
-            @Says("What it has and its source has not; empty for none.")
-            Optional<String> errant) {
+            @Says("The errant GTID set; empty for none.") Optional<String> errant) {
 
         static GtidDocument of(GtidState gtid) {
             return new GtidDocument(
@@ -72,7 +70,9 @@ public record ServerDocument(
     /** Semi-synchronous replication. */
     @Says("Semi-synchronous replication.")
     public record SemiSyncDocument(
-            @Says("Asked to wait for acknowledgements.") boolean isSourceEnabled,
+            @Says("Semi-sync is enabled on the source side.")
+            boolean isSourceEnabled,
+
             @Says("Really waiting.") boolean isSourceActive,
             long sourceTimeoutMillis,
             int waitForReplicas,
@@ -81,7 +81,9 @@ public record ServerDocument(
             @Says("Sessions whose commits wait for acknowledgements.")
             int waitingCommits,
 
-            @Says("Asked to acknowledge.") boolean isReplicaEnabled,
+            @Says("Semi-sync is enabled on the replica side.")
+            boolean isReplicaEnabled,
+
             @Says("Really acknowledging.") boolean isReplicaActive) {
 
         static SemiSyncDocument of(SemiSync semiSync) {
@@ -98,7 +100,7 @@ public record ServerDocument(
     }
 
     /** A place in a MySQL replication group. */
-    @Says("A place in a MySQL replication group.")
+    @Says("Group Replication membership.")
     public record GroupDocument(String name, String state, String role, List<String> others, Optional<String> primary) {
 
         static GroupDocument of(GroupMembership group) {

@@ -14,7 +14,7 @@ public final class SettingRequests {
     private SettingRequests() {}
 
     /** A promotion rule to register. */
-    @Says("How willingly a server is to be promoted; must cannot be registered.")
+    @Says("A promotion rule; 'must' cannot be registered.")
     public record CandidateRequest(PromotionRule promotionRule) {}
 
     /** A tag's value. */
@@ -22,25 +22,25 @@ public final class SettingRequests {
     public record TagRequest(String value) {}
 
     /** A name for a cluster. */
-    @Says("What people call a cluster.")
+    @Says("A cluster alias.")
     public record AliasRequest(String alias) {}
 
     /** A name for a server. */
-    @Says("The host name that others shall use to replicate from a server.")
+    @Says("The host name that replicas should use for a source.")
     public record AdvertisedHostRequest(String host) {}
 
     /** A server to watch. */
-    @Says("A server to watch, and with it all that replicate from it or that it replicates from.")
+    @Says("A server to discover, with its sources and replicas.")
     public record DiscoveryRequest(
             @Says("host:port") String instance,
-            @Says("Answer before the server was reached.") Optional<Boolean> isAsynchronous) {}
+            @Says("Respond without waiting for the probe.") Optional<Boolean> isAsynchronous) {}
 
     /** The global switch. */
     @Says("The global switch: no automatic recovery anywhere while it is off.")
     public record RecoverySettings(Boolean isEnabled) {}
 
     /** Somebody looked at recoveries. */
-    @Says("That somebody has looked: what is acknowledged blocks no further recovery.")
+    @Says("An acknowledgement, after which a recovery no longer blocks the next one.")
     public record AcknowledgementRequest(
             String comment,
 
@@ -48,7 +48,7 @@ public final class SettingRequests {
             Optional<String> owner) {}
 
     /** Somebody looked at several recoveries. */
-    @Says("That somebody has looked at several recoveries; exactly one of all, cluster and instance.")
+    @Says("Acknowledges several recoveries. Give exactly one of all, cluster and instance.")
     public record AcknowledgementsRequest(
             String comment,
 
@@ -57,20 +57,20 @@ public final class SettingRequests {
 
             @Says("Every recovery.") Optional<Boolean> all,
 
-            @Says("Those of a cluster: its name or alias, also the one it had before its failover.")
+            @Says("A cluster's name or alias, current or from before its failover.")
             Optional<String> cluster,
 
-            @Says("Those of a failed server.") Optional<String> instance) {}
+            @Says("host:port of a failed server.") Optional<String> instance) {}
 
     /** A recovery on request. */
-    @Says("A failed server to be replaced now, whatever filters and earlier recoveries say.")
+    @Says("A failed server to recover now, regardless of filters and earlier recoveries.")
     public record RecoveryRequest(
             @Says("host:port of the failed server.") String instance,
-            @Says("Whom to promote if possible.") Optional<String> candidate,
-            @Says("Run no external process.") Optional<Boolean> skipHooks) {}
+            @Says("The preferred successor.") Optional<String> candidate,
+            @Says("Skip all hooks.") Optional<Boolean> skipHooks) {}
 
     /** What came of a recovery on request. */
-    @Says("What came of a recovery on request.")
+    @Says("The result of a requested recovery.")
     public record Recovered(String promoted, String message) {}
 
     /** How many. */
@@ -92,7 +92,7 @@ public final class SettingRequests {
             PromotionRule promotionRule,
             Instant registeredAt,
 
-            @Says("It lapses then, unless it is registered again.")
+            @Says("When the rule expires unless it is registered again.")
             Instant expiresAt) {
 
         /** @param life how long a rule holds that is not registered again */
@@ -106,13 +106,15 @@ public final class SettingRequests {
     }
 
     /** One name. */
-    @Says("The host name that others use to replicate from a server.")
+    @Says("The host name that replicas use for a source.")
     public record AdvertisedHostDocument(String instance, String host) {}
 
     /** An alias. */
-    @Says("What people call a cluster.")
+    @Says("A cluster alias.")
     public record AliasDocument(
             String cluster,
             String alias,
-            @Says("Set by hand, not told by a server.") boolean isOverride) {}
+
+            @Says("Set by an operator rather than detected.")
+            boolean isOverride) {}
 }

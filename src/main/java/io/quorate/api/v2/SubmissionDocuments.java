@@ -11,31 +11,31 @@ public final class SubmissionDocuments {
     private SubmissionDocuments() {}
 
     /** Who would take the others over. */
-    @Says("Which of a server's replicas would best take the others over.")
+    @Says("The best candidate among a server's replicas.")
     public record BestCandidate(
             String instance,
-            @Says("Null when none is fit.") Optional<String> candidate,
-            @Says("All that answer, best first.") List<String> ranked,
-            @Says("Those that do not answer.") List<Left> silent) {}
+            @Says("Null if no replica qualifies.") Optional<String> candidate,
+            @Says("Reachable replicas, best first.") List<String> ranked,
+            @Says("Unreachable replicas.") List<Left> silent) {}
 
     /** How far a replica has got. */
     @Says("How far a replica has executed its source's log.")
     public record ExecutedPosition(String instance, String file, long position) {}
 
     /** What somebody said of a host. */
-    @Says("What somebody said of a host.")
+    @Says("A host attribute.")
     public record HostAttributeDocument(String host, String name, String value, Instant submittedAt) {}
 
     /** What to say of a host. */
-    @Says("What to say of a host.")
+    @Says("The value of a host attribute.")
     public record HostAttributeRequest(String value) {}
 
     /** For whom to make a token. */
-    @Says("For whom to make an access token.")
+    @Says("A request for an access token.")
     public record AccessTokenRequest(
             String owner,
 
-            @Says("It can be used any number of times, and its cookies hold for ever.")
+            @Says("The token is reusable, and its cookies never expire.")
             Optional<Boolean> isReentrant) {}
 
     /** A new token. */
@@ -44,10 +44,10 @@ public final class SubmissionDocuments {
             String publicToken,
             String owner,
 
-            @Says("Until then it can be exchanged for a cookie.")
+            @Says("The deadline for exchanging the token for a cookie.")
             Instant usableUntil,
 
-            @Says("Until then the cookie holds; null for ever.")
+            @Says("When the cookie expires; null for never.")
             Optional<Instant> expiresAt) {}
 
     /** What was published. */
@@ -59,10 +59,10 @@ public final class SubmissionDocuments {
     public record PublishedPair(String key, String value) {}
 
     /** A record of all topologies. */
-    @Says("All topologies as they were recorded.")
+    @Says("A snapshot of all topologies.")
     public record TopologySnapshotDocument(Instant at, int servers) {}
 
     /** Which server stands behind a domain. */
-    @Says("Which server was noted for a cluster's domain.")
+    @Says("The server recorded for a cluster's domain.")
     public record DomainInstance(String cluster, String domain, String instance) {}
 }

@@ -14,25 +14,25 @@ import java.util.Optional;
 /** The tree of one cluster. */
 @Says("The tree of one cluster.")
 public record TopologyDocument(
-        @Says("As it is called now.") String cluster,
+        @Says("The current cluster name.") String cluster,
 
-        @Says("When it was recorded, for a former one; null for what it is now.")
+        @Says("The time of the snapshot; null for the live topology.")
         Optional<Instant> recordedAt,
 
         @Says("The tree as text, a line for each server.") List<String> lines,
-        @Says("The same as links, by key.") List<Link> links) {
+        @Says("The replication links, ordered by server.") List<Link> links) {
 
     /** One server and what is above it. */
-    @Says("One server and what is above it.")
+    @Says("A server and its source.")
     public record Link(
             String instance,
-            @Says("Null for a head.") Optional<String> source,
+            @Says("Null for a primary.") Optional<String> source,
             int depth,
 
-            @Says("Null for a former tree, as the next one.")
+            @Says("Null in a snapshot, as is the next field.")
             Optional<Boolean> isReachable,
 
-            @Says("Null when it is no replica or was never reached.")
+            @Says("Null for a server that is not a replica or was never reached.")
             Optional<Boolean> isReplicating) {
 
         static Link of(Member member) {

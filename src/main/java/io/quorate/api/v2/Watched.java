@@ -1,7 +1,7 @@
 package io.quorate.api.v2;
 
 /** A server that is watched. */
-@Says("A server that is watched from now on.")
+@Says("A discovered server.")
 public record Watched(
         @Says("host:port under which it is known.") String instance,
-        @Says("It was known before.") boolean wasKnown) {}
+        @Says("The server was already known.") boolean wasKnown) {}

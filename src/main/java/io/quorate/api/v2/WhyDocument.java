@@ -15,18 +15,18 @@ public record WhyDocument(
         String cluster,
         String alias,
 
-        @Says("What to know first, a sentence each: it was replaced, its primary is read-only, a server is silent.")
+        @Says("Key facts, such as a recent failover, a read-only primary or an unreachable server.")
         List<String> remarks,
 
-        @Says("What is wrong now, each with its gates; empty when nothing is.")
+        @Says("Current failures with their recovery preconditions.")
         List<OutlookDocument> failures,
 
-        @Says("What would become of its primary if it died now; null when none is known, or it is among the failures.")
+        @Says("The prediction for a primary failure; null if the primary is unknown or has already failed.")
         Optional<OutlookDocument> primary,
 
-        @Says("Null when none is remembered.") Optional<RecoveryDocument> lastRecovery,
+        @Says("Null if none is recorded.") Optional<RecoveryDocument> lastRecovery,
 
-        @Says("What happened in it, oldest first.") List<StepDocument> steps) {
+        @Says("The recovery's steps, oldest first.") List<StepDocument> steps) {
 
     /** @param present what is wrong now */
     public static WhyDocument of(

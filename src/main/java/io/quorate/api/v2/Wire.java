@@ -130,7 +130,7 @@ public final class Wire {
             return "it is '" + wrong.getValue() + "'; expected one of " + words(wrong.getTargetType());
         }
         // What the library says names our classes.
-        return "its value is missing or of another kind than described";
+        return "the value is missing or has the wrong type";
     }
 
     private static String words(Class<?> enumeration) {

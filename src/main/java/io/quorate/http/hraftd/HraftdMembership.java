@@ -145,8 +145,8 @@ final class HraftdMembership {
         return Bodies.read(request, LONGEST_BODY, system)
                 .thenCompose(body -> {
                     Map<String, String> given = MembershipRoutes.strings(body.toArrayUnsafe());
-                    LocalMember seat = ports.seat()
-                            .orElseThrow(() -> new BadRequest("this node is alone: it was not started with raft"));
+                    LocalMember seat =
+                            ports.seat().orElseThrow(() -> new BadRequest("this node was not started with Raft"));
                     CompletionStage<Void> changed =
                             name.equals("join") ? join(request, given, seat) : remove(given, seat);
                     return changed.whenComplete((done, failure) -> ports.audit()

@@ -129,7 +129,7 @@ final class KeyRoutes {
             return look.now();
         }
         if (log.leadership().isLeader()) {
-            throw new LogUnavailable("this node leads, but is not sure of it at this moment");
+            throw new LogUnavailable("this node cannot confirm its leadership; retry");
         }
         return toLeader.map(leader -> leader.pass(request, false)).orElseGet(look::now);
     }

@@ -52,7 +52,7 @@ final class KeyWatch {
 
     HttpResponse open(HttpRequest request) {
         if (buffers.connections() >= MOST_WATCHERS) {
-            throw new LogUnavailable(MOST_WATCHERS + " clients watch keys already; close some");
+            throw new LogUnavailable(MOST_WATCHERS + " clients are already watching keys; close some");
         }
         KeyQuery query = KeyQuery.of(request);
         long from = request.getHeader("Last-Event-ID")

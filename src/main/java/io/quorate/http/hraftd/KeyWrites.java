@@ -84,7 +84,7 @@ final class KeyWrites {
             while (in.nextToken() == JsonToken.FIELD_NAME) {
                 String key = in.currentName();
                 if (in.nextToken() != JsonToken.VALUE_STRING) {
-                    throw new BadRequest("the value of key '" + key + "' is not a text");
+                    throw new BadRequest("the value of key '" + key + "' is not a string");
                 }
                 String value = in.getText();
                 KeyValues.problemWith(key, value).ifPresent(problem -> {
@@ -98,7 +98,7 @@ final class KeyWrites {
             }
             if (bytes > MOST_BYTES) {
                 throw new BadRequest("the keys and values of one body are " + bytes + " bytes, at most " + MOST_BYTES
-                        + " are taken; send several");
+                        + " are allowed; split the request");
             }
             return pairs;
         } catch (IOException e) {

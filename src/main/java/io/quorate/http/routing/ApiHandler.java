@@ -43,12 +43,12 @@ public final class ApiHandler {
             .withEntity(HttpEntities.create(ContentTypes.TEXT_PLAIN_UTF8, "404 page not found\n")));
 
     private static final Answer BY_POST_ONLY = Answer.withStatus(
-                    405, Envelope.error("Changes must be asked for by POST: HTTPMutationsByGet is off on this node"))
+                    405, Envelope.error("Changes require POST: HTTPMutationsByGet is off on this node"))
             .withHeader(RawHeader.create("Allow", "POST"));
 
     /** Whoever asks for a rehearsal must not be given the performance. */
     private static final Answer NOT_SHOWN =
-            Answer.error("This cannot be shown beforehand (dryRun, planId), and nothing was done");
+            Answer.error("This endpoint does not support dryRun or planId; nothing was done");
 
     private static final Set<StatusCode> NOT_LET_IN = Set.of(StatusCodes.UNAUTHORIZED, StatusCodes.FORBIDDEN);
 

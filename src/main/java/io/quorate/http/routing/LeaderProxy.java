@@ -111,7 +111,7 @@ public final class LeaderProxy {
     public CompletionStage<HttpResponse> pass(HttpRequest request, boolean isChange) {
         GroupStatus status = seat.group().status();
         if (wasPassedOn(request)) {
-            return unavailable("this node was asked on behalf of another one, but does not lead (any more)");
+            return unavailable("the request was forwarded to this node, which is not the leader");
         }
         if (status.removed().isPresent()) {
             return unavailable(status.removed().get());
@@ -122,8 +122,7 @@ public final class LeaderProxy {
         }
         Optional<String> uri = status.leaderUri();
         if (uri.isEmpty()) {
-            return unavailable(
-                    "the leader is " + status.leader().get() + ", but where its HTTP listens is not known yet");
+            return unavailable("the leader is " + status.leader().get() + ", but its HTTP address is not known yet");
         }
         return send(rewritten(request, uri.get(), status.self()), uri.get(), isChange);
     }
@@ -156,10 +155,11 @@ public final class LeaderProxy {
             return new LogUnavailable("the leader's HTTP at " + leaderUri + " cannot be reached");
         }
         if (failure instanceof BufferOverflowException) {
-            return new LogUnavailable("too many requests wait for the leader already");
+            return new LogUnavailable("too many requests are waiting for the leader");
         }
         return new OutcomeUnknown(
-                "the connection to the leader at " + leaderUri + " broke off: " + Failures.sentence(failure), failure);
+                "the connection to the leader at " + leaderUri + " was interrupted: " + Failures.sentence(failure),
+                failure);
     }
 
     /** It never came to a connection, so nothing was sent. */

@@ -95,7 +95,7 @@ public final class ProblemFormat implements ErrorFormat {
 
     @Override
     public Answer unauthorized() {
-        return answer(ProblemCode.NOT_PERMITTED, "you may read, and not change anything", Optional.empty());
+        return answer(ProblemCode.NOT_PERMITTED, "this account has read-only access", Optional.empty());
     }
 
     @Override
@@ -126,7 +126,7 @@ public final class ProblemFormat implements ErrorFormat {
         LOG.error("endpoint failed [endpoint={}]", path, failure);
         return answer(
                 ProblemCode.INTERNAL_ERROR,
-                "an error in " + path + "; the log of this node has the details",
+                "internal error in " + path + "; the log of this node has the details",
                 requestId);
     }
 }

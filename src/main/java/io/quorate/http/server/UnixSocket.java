@@ -85,7 +85,7 @@ final class UnixSocket implements AutoCloseable {
             server.bind(UnixDomainSocketAddress.of(path));
         } catch (IOException e) {
             server.close();
-            throw new IOException("cannot make the socket " + path + ": " + e.getMessage(), e);
+            throw new IOException("cannot create the socket " + path + ": " + e.getMessage(), e);
         }
         UnixSocket bound =
                 new UnixSocket(path, server, materializer, channel -> flow(system, settings, longestSilence, handler));
@@ -116,12 +116,12 @@ final class UnixSocket implements AutoCloseable {
             return;
         }
         try (SocketChannel probe = SocketChannel.open(UnixDomainSocketAddress.of(path))) {
-            throw new IllegalStateException("somebody listens at the socket " + path + " already");
+            throw new IllegalStateException("another process is listening on the socket " + path + " already");
         } catch (IOException nobodyListens) {
             boolean isSocket = Files.readAttributes(path, "unix:mode").get("mode") instanceof Integer mode
                     && (mode & 0170000) == 0140000;
             if (!isSocket) {
-                throw new IOException(path + " exists and is no socket", nobodyListens);
+                throw new IOException(path + " exists and is not a socket", nobodyListens);
             }
             Files.delete(path);
         }

@@ -52,7 +52,7 @@ public final class Call implements Requester {
                 && !endpoint.traits().isConditional()
                 && header("If-Match").isPresent()) {
             throw new Rejected(
-                    ProblemCode.INVALID_PARAMETER, "this cannot be made to depend on If-Match; leave the header out");
+                    ProblemCode.INVALID_PARAMETER, "this endpoint does not support If-Match; omit the header");
         }
     }
 
@@ -172,7 +172,7 @@ public final class Call implements Requester {
             if (tag.filter(present -> EntityTags.names(condition, present)).isEmpty()) {
                 throw new Rejected(
                         ProblemCode.CHANGED_MEANWHILE,
-                        "If-Match is " + condition + ", and there is " + tag.orElse("nothing"));
+                        "If-Match is " + condition + ", but the current ETag is " + tag.orElse("nothing"));
             }
         });
         header("If-None-Match")
@@ -180,7 +180,7 @@ public final class Call implements Requester {
                 .ifPresent(condition -> {
                     throw new Rejected(
                             ProblemCode.CHANGED_MEANWHILE,
-                            "If-None-Match is " + condition + ", and there is " + tag.orElse("nothing"));
+                            "If-None-Match is " + condition + ", but the current ETag is " + tag.orElse("nothing"));
                 });
     }
 

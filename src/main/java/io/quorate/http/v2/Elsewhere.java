@@ -23,14 +23,14 @@ public final class Elsewhere {
 
     public static List<Endpoint> endpoints(boolean hasGroup) {
         List<Endpoint> all = new ArrayList<>(List.of(
-                Endpoint.get("fleet", "Everything the page shows").answers(FleetDocument.class),
-                Endpoint.get("cluster/:clusterHint", "One cluster as the page shows it")
+                Endpoint.get("fleet", "The fleet overview for the web UI").answers(FleetDocument.class),
+                Endpoint.get("cluster/:clusterHint", "A cluster, for the web UI")
                         .answers(FleetCluster.class)
                         .mayFail(UNKNOWN_CLUSTER),
-                Endpoint.get("recovery/:uid", "One recovery as the page shows it")
+                Endpoint.get("recovery/:uid", "A recovery, for the web UI")
                         .answers(ProgressDocument.class)
                         .mayFail(UNKNOWN_RECOVERY),
-                Endpoint.get("events", "What happens, as server-sent events")
+                Endpoint.get("events", "Live updates, as server-sent events")
                         .answers(new Success(200, Form.EVENTS, Object.class))
                         .mayFail(TOO_MANY_WATCHERS)));
         if (hasGroup) {
@@ -41,12 +41,12 @@ public final class Elsewhere {
 
     private static List<Endpoint> group() {
         return List.of(
-                Endpoint.get("raft", "The group as this node knows it").answers(NodeGroupDocument.class),
+                Endpoint.get("raft", "This node's view of the Raft cluster").answers(NodeGroupDocument.class),
                 changed(Endpoint.post("raft/members", "Adds a learner that becomes a voter when it has caught up")
                         .takes(NewMember.class)),
                 changed(Endpoint.delete("raft/members/:id", "Removes a member")),
                 changed(Endpoint.post("raft/members/:id/promote", "Makes a learner a voter now")),
-                changed(Endpoint.post("raft/members/:id/priority/:priority", "How much it is preferred as leader")),
+                changed(Endpoint.post("raft/members/:id/priority/:priority", "Sets a member's leader priority")),
                 changed(Endpoint.post("raft/transfer", "Hands leadership to the most advanced member")),
                 changed(Endpoint.post("raft/transfer/:id", "Hands leadership to that member")),
                 changed(Endpoint.post("raft/snapshot", "Takes a snapshot on this node")));

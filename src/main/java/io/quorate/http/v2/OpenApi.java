@@ -46,7 +46,7 @@ final class OpenApi {
                         "version",
                         version,
                         "description",
-                        "Watches MySQL replication topologies and repairs them. Version 2 of its API.",
+                        "API v2 of Quorate, which monitors and recovers MySQL replication topologies.",
                         "license",
                         Map.of("name", "Apache 2.0", "identifier", "Apache-2.0")));
         document.put("servers", List.of(Map.of("url", prefix + "/api/v2")));
@@ -116,9 +116,8 @@ final class OpenApi {
         endpoint.queries()
                 .forEach(query -> parameters.add(parameter(query.name(), "query", query.meaning(), schema(query))));
         if (endpoint.changes()) {
-            parameters.add(header(
-                    "X-Request-Id",
-                    "Makes a repetition known as such: once for each id. Idempotency-Key is the same."));
+            parameters.add(
+                    header("X-Request-Id", "Retries with the same ID take effect once. Idempotency-Key is a synonym."));
         } else {
             parameters.add(parameter(
                     "consistency",
@@ -128,7 +127,7 @@ final class OpenApi {
             parameters.add(header("If-None-Match", "The ETag of an earlier answer: 304 when it is still the same."));
         }
         if (endpoint.traits().isConditional()) {
-            parameters.add(header("If-Match", "The ETag of what GET showed: 412 when it is not that any more."));
+            parameters.add(header("If-Match", "The ETag from a GET: 412 if the resource has changed since."));
         }
         return parameters;
     }
@@ -162,7 +161,7 @@ final class OpenApi {
                 .collect(Collectors.groupingBy(Success::status))
                 .forEach((status, either) -> responses.put(Integer.toString(status), success(either)));
         if (!endpoint.changes()) {
-            responses.put("304", Map.of("description", "Still what If-None-Match names."));
+            responses.put("304", Map.of("description", "Not modified."));
         }
         Problems.of(endpoint)
                 .forEach((status, codes) -> responses.putIfAbsent(Integer.toString(status), problem(codes)));
@@ -172,7 +171,7 @@ final class OpenApi {
     private Map<String, Object> success(List<Success> either) {
         Success first = either.get(0);
         if (first.form() == Form.NOTHING) {
-            return Map.of("description", "Done; there is nothing to say.");
+            return Map.of("description", "Success, without content.");
         }
         String type = first.form() == Form.EVENTS ? "text/event-stream" : JSON;
         List<Map<String, Object>> documents = either.stream().map(this::schema).toList();

@@ -19,7 +19,7 @@ public final class Paging {
     static final int MOST = 1_000;
 
     static final Query LIMIT = Query.number("limit", "How many items at most; " + USUAL + " when not given.", 1, MOST);
-    static final Query CURSOR = Query.text("cursor", "Where to go on: taken from 'next' of the last answer.");
+    static final Query CURSOR = Query.text("cursor", "The cursor from 'next' in the previous page.");
 
     private Paging() {}
 
@@ -114,9 +114,9 @@ public final class Paging {
         try {
             String text = new String(Base64.getUrlDecoder().decode(cursor), StandardCharsets.UTF_8);
             return parse.apply(text)
-                    .orElseThrow(() -> Rejected.parameter(CURSOR.name(), cursor, "one that was answered"));
+                    .orElseThrow(() -> Rejected.parameter(CURSOR.name(), cursor, "a cursor from a previous page"));
         } catch (IllegalArgumentException e) {
-            throw Rejected.parameter(CURSOR.name(), cursor, "one that was answered");
+            throw Rejected.parameter(CURSOR.name(), cursor, "a cursor from a previous page");
         }
     }
 }

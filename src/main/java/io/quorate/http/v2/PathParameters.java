@@ -11,7 +11,7 @@ final class PathParameters {
             Map.entry("instance", "host:port, or host with the default port; a part of the name if only one fits."),
             Map.entry("tag", "Name of a tag."),
             Map.entry("uid", "The uid of a recovery."),
-            Map.entry("id", "The id of one of them."),
+            Map.entry("id", "The resource's ID."),
             Map.entry("host", "A host name."),
             Map.entry("attribute", "Name of an attribute."),
             Map.entry("pool", "Name of a pool."),

@@ -20,7 +20,7 @@ public record Query(String name, Kind kind, String meaning, List<String> words, 
         FLAG
     }
 
-    static final Query DRY_RUN = flag("dryRun", "Answer what would come of it, and change nothing.");
+    static final Query DRY_RUN = flag("dryRun", "Returns the expected result without changing anything.");
 
     public Query {
         words = List.copyOf(words);

@@ -28,7 +28,7 @@ public record OperationKind(
     /** The resolved servers and the options of one request. */
     public record Arguments(InstanceKey key, Optional<InstanceKey> optionalTarget, Map<String, String> options) {
         InstanceKey target() {
-            return optionalTarget.orElseThrow(() -> Rejected.field("target", "is missing; this operation needs one"));
+            return optionalTarget.orElseThrow();
         }
 
         <T> T get(OperationOption<T> option) {
@@ -104,6 +104,9 @@ public record OperationKind(
                 .toList();
         if (!unknown.isEmpty()) {
             throw Rejected.field("options", "has " + unknown + "; " + name + " takes " + known);
+        }
+        if (needsTarget() && target.isEmpty()) {
+            throw Rejected.field("target", "is missing; " + name + " needs one: " + roles.get(1));
         }
         try {
             return factory.apply(new Arguments(instance, target, given));

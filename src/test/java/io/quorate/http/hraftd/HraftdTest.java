@@ -108,7 +108,7 @@ class HraftdTest {
     void whatCannotBeWrittenIsRefusedWithASentence() {
         assertThat(post("/hraftd/key", "{\"k\":1}").status()).isEqualTo(400);
         assertThat(post("/hraftd/key", "{\"k\":1}").json().get("msg").asText())
-                .isEqualTo("the value of key 'k' is not a text");
+                .isEqualTo("the value of key 'k' is not a string");
         assertThat(post("/hraftd/key", "nonsense").status()).isEqualTo(400);
         assertThat(post("/hraftd/key", "{\"" + "k".repeat(513) + "\":\"v\"}")
                         .json()
@@ -126,7 +126,7 @@ class HraftdTest {
                         .get("msg")
                         .asText())
                 .isEqualTo(
-                        "the keys and values of one body are 1566003 bytes, at most 1048576 are taken; send several");
+                        "the keys and values of one body are 1566003 bytes, at most 1048576 are allowed; split the request");
         assertThat(post("/hraftd/key", "x".repeat(5_000_000)).status()).isEqualTo(413);
         assertThat(node.send(HttpRequest.PUT("/hraftd/key/k")).status()).isEqualTo(405);
         assertThat(node.log.proposed()).isEmpty();

@@ -131,7 +131,7 @@ class ApiHandlerTest {
             assertThat(refused.status().intValue()).isEqualTo(405);
             assertThat(refused.getHeader("Allow").map(Object::toString)).contains("Allow: POST");
             assertThat(strict.send(tag).json().get("Message").asText())
-                    .isEqualTo("Changes must be asked for by POST: HTTPMutationsByGet is off on this node");
+                    .isEqualTo("Changes require POST: HTTPMutationsByGet is off on this node");
             assertThat(strict.log.proposed()).isEmpty();
             assertThat(strict.send(tag.withMethod(HttpMethods.POST)).status()).isEqualTo(200);
             assertThat(strict.get("/api/clusters").status()).isEqualTo(200);

@@ -208,7 +208,7 @@ class LeaderProxyTest {
         LEADERS_GROUP.ledByNobody();
         leader.log.lead(Leadership.NONE);
         String answer = get("/api/tag/db1/3306?tag=x=1");
-        assertThat(answer).startsWith("HTTP/1.1 503").contains("does not lead");
+        assertThat(answer).startsWith("HTTP/1.1 503").contains("is not the leader");
     }
 
     @Test

@@ -188,14 +188,14 @@ class UnixSocketTest {
     void leavesASocketAloneAtWhichSomebodyListens() throws IOException {
         try (ServerSocketChannel other = ServerSocketChannel.open(StandardProtocolFamily.UNIX)) {
             other.bind(UnixDomainSocketAddress.of(socket()));
-            assertThatThrownBy(this::listen).hasStackTraceContaining("somebody listens at the socket");
+            assertThatThrownBy(this::listen).hasStackTraceContaining("another process is listening on the socket");
         }
     }
 
     @Test
     void leavesAFileAloneThatIsNoSocket() throws IOException {
         Files.writeString(socket(), "notes");
-        assertThatThrownBy(this::listen).hasStackTraceContaining("exists and is no socket");
+        assertThatThrownBy(this::listen).hasStackTraceContaining("exists and is not a socket");
         assertThat(socket()).hasContent("notes");
     }
 

@@ -32,7 +32,7 @@ public final class AgentRoutes {
     }
 
     private static Answer notServed() {
-        return Answer.error("Agents not served: orchestrator-agent copies data by LVM snapshots and is maintained by"
-                + " nobody; clone servers with the CLONE plugin, XtraBackup or mariabackup instead");
+        return Answer.error(
+                "Agents not served: orchestrator-agent is not supported; clone servers with the CLONE plugin, XtraBackup or mariabackup instead");
     }
 }

@@ -25,8 +25,7 @@ public final class HealthRoutes {
 
     private static final Answer NOT_LEADER = Answer.withStatus(404, Json.string("Not leader"));
 
-    private static final String NO_OTHER_FILE =
-            "config: the files read again are those that the node was started with; no other is read";
+    private static final String NO_OTHER_FILE = "config: only the files that the node was started with can be reloaded";
 
     private static final Pattern SECRET_HEADER = Pattern.compile(
             "authorization|cookie|token|secret|passw|api-?key|jwt|assertion|credential|session|oidc-data");

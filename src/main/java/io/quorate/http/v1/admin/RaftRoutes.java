@@ -50,8 +50,10 @@ public record RaftRoutes(Optional<LocalMember> seat) {
                 "raft-yield-hint/:hint")) {
             table.changeHere(path, r -> CompletableFuture.completedFuture(alone(path)));
         }
-        table.changeHere("reelect", r -> done(Answer.ok("This node is alone and leads", Json.nothing())));
-        table.changeHere("grab-election", r -> done(Answer.ok("This node is alone and leads", Json.nothing())));
+        table.changeHere(
+                "reelect", r -> done(Answer.ok("This node is the only node and is the leader", Json.nothing())));
+        table.changeHere(
+                "grab-election", r -> done(Answer.ok("This node is the only node and is the leader", Json.nothing())));
     }
 
     private static Answer alone(String path) {
@@ -125,8 +127,8 @@ public record RaftRoutes(Optional<LocalMember> seat) {
     }
 
     private static BadRequest unknown(Group group, String name) {
-        return new BadRequest("No member of the group is called '" + name + "'; there are "
-                + String.join(", ", addresses(group.status())));
+        return new BadRequest(
+                "No Raft member is called '" + name + "'; there are " + String.join(", ", addresses(group.status())));
     }
 
     private static CompletionStage<Answer> add(LocalMember seat, String given) {

@@ -55,6 +55,6 @@ public record CompatibilityRoutes(Lookup lookup) {
                 situation.replicasOf(key).stream().map(Member::key).toList();
         return replicas.isEmpty()
                 ? key + " has no replicas"
-                : "none of " + replicas + " answers and can be a source for the others";
+                : "none of " + replicas + " is reachable and can be a source for the others";
     }
 }

@@ -38,8 +38,8 @@ public record RecoveryRoutes(Lookup lookup, Recoveries recoveries, Settings sett
 
     private CompletionStage<Answer> recover(ApiRequest request, boolean skipHooks) {
         if (request.planId().isPresent()) {
-            throw new BadRequest("A recovery goes by what it finds once replicas are cut off, not by a plan (planId);"
-                    + " nothing was done");
+            throw new BadRequest(
+                    "A recovery does not accept planId, because it plans after stopping the I/O threads; nothing was done");
         }
         CompletionStage<InstanceKey> failed = lookup.key(request);
         if (request.isDryRun()) {

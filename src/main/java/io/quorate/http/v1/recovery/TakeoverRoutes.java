@@ -73,7 +73,7 @@ public record TakeoverRoutes(Lookup lookup, Recoveries recoveries, Settings sett
                     "Nothing was changed. " + previewed.preview().operation(), PreviewJson.of(previewed.preview()));
         }
         if (told instanceof BrokenOff off) {
-            return Answer.error(command + " was broken off: " + off.reason(), recovery(off.uid()));
+            return Answer.error(command + " was interrupted: " + off.reason(), recovery(off.uid()));
         }
         Ended ended = (Ended) told;
         RecoveryRecord.Result result = ended.result();

@@ -69,8 +69,7 @@ public record ClusterRoutes(Lookup lookup, Rendering rendering, Clusters cluster
         Instant then = request.asInteger(request.query("at"))
                 .filter(seconds -> Math.abs(seconds) < LATEST_SECONDS)
                 .map(Instant::ofEpochSecond)
-                .orElseThrow(() ->
-                        new BadRequest("Invalid at: '" + request.query("at") + "' is no time in seconds since 1970"));
+                .orElseThrow(() -> new BadRequest("Invalid at: '" + request.query("at") + "' is not a Unix timestamp"));
         String hint = lookup.hint(request);
         Optional<ClusterView> present = lookup.find(hint);
         String name = present.map(ClusterView::name).orElse(hint);
@@ -132,7 +131,7 @@ public record ClusterRoutes(Lookup lookup, Rendering rendering, Clusters cluster
         String name = lookup.find(given).map(ClusterView::name).orElse(given);
 
         String done = alias.isEmpty()
-                ? "Cluster " + name + " has no alias set by hand now; what its servers say holds"
+                ? "Cluster " + name + " has no alias override now; the detected alias applies"
                 : "Cluster " + name + " now has alias '" + alias + "'";
         return clusters.setAlias(request, name, alias).thenApply(state -> Answer.ok(done, Json.nothing()));
     }
@@ -149,8 +148,8 @@ public record ClusterRoutes(Lookup lookup, Rendering rendering, Clusters cluster
         ClusterView cluster = lookup.cluster(request);
         return Primaries.current(cluster, lookup.view().state().recoveries().servers())
                 .map(head -> rendering.instance(cluster, head))
-                .orElseThrow(
-                        () -> new BadRequest("No masters found: no head of " + cluster.name() + " was ever reached"));
+                .orElseThrow(() ->
+                        new BadRequest("No masters found: no primary of " + cluster.name() + " was ever reached"));
     }
 
     private CompletionStage<Answer> snapshot(ApiRequest request) {

@@ -16,6 +16,7 @@ import io.quorate.service.Failures;
 import io.quorate.service.InstanceMetadata;
 import io.quorate.service.Rejected;
 import java.time.Duration;
+import java.time.temporal.ChronoUnit;
 import java.util.Optional;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
@@ -44,7 +45,9 @@ public record DowntimeRoutes(Lookup lookup, Downtimes downtimes, InstanceMetadat
         return lookup.key(request)
                 .thenCompose(key -> downtimes.begin(request, key, period))
                 .thenApply(begun -> Answer.ok(
-                        "Downtime begun: " + begun.key() + " until " + begun.ends(), KeyJson.of(begun.key())));
+                        "Downtime begun: " + begun.key() + " until "
+                                + begun.ends().truncatedTo(ChronoUnit.MILLIS),
+                        KeyJson.of(begun.key())));
     }
 
     private CompletionStage<Answer> endDowntime(ApiRequest request) {
@@ -53,7 +56,8 @@ public record DowntimeRoutes(Lookup lookup, Downtimes downtimes, InstanceMetadat
 
     private CompletionStage<Answer> beginForAll(ApiRequest request) {
         Downtimes.Period period = period(request);
-        return setForAll(request, Optional.of(period), "begun, until " + period.ends());
+        return setForAll(
+                request, Optional.of(period), "begun, until " + period.ends().truncatedTo(ChronoUnit.MILLIS));
     }
 
     private CompletionStage<Answer> endForAll(ApiRequest request) {

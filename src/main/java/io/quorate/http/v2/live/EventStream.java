@@ -77,7 +77,7 @@ public final class EventStream implements FleetEvent.Listener {
 
     private Answer open() {
         if (buffers.connections() >= MOST_CLIENTS) {
-            throw new Rejected(ProblemCode.TOO_MANY_WATCHERS, MOST_CLIENTS + " clients watch the events already");
+            throw new Rejected(ProblemCode.TOO_MANY_WATCHERS, MOST_CLIENTS + " clients are already watching events");
         }
         return Answer.raw(buffers.open(GREETING, this::beat, clients::add, clients::remove));
     }

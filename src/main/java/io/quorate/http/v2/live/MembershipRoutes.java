@@ -87,8 +87,8 @@ public record MembershipRoutes(LocalMember seat, LeadingSince leading, ActorSyst
                     Bodies.discard(request.http(), system);
                     throw new Rejected(
                             ProblemCode.INVALID_PARAMETER,
-                            "changes of the group take no parameters, nor can they be shown beforehand; there is '"
-                                    + query + "', and nothing was done");
+                            "Raft membership changes take no parameters and have no dry run; got '" + query
+                                    + "', and nothing was done");
                 });
     }
 
@@ -142,7 +142,7 @@ public record MembershipRoutes(LocalMember seat, LeadingSince leading, ActorSyst
             while (in.nextToken() == JsonToken.FIELD_NAME) {
                 String name = in.currentName();
                 if (in.nextToken() != JsonToken.VALUE_STRING) {
-                    throw new BadRequest("The value of '" + name + "' is not a text");
+                    throw new BadRequest("The value of '" + name + "' is not a string");
                 }
                 strings.put(name, in.getText());
             }

@@ -27,7 +27,7 @@ record AcknowledgementResource(FleetLookup fleet, Acknowledgements acknowledgeme
 
     List<Endpoint> endpoints() {
         return List.of(
-                Endpoint.get("recoveries/settings", "The global switch")
+                Endpoint.get("recoveries/settings", "The global recovery switch")
                         .answers(RecoverySettings.class)
                         .by(call -> Reply.of(settings(fleet.state()))),
                 Endpoint.put("recoveries/settings", "Turns automatic recoveries off or on, everywhere")
@@ -36,13 +36,13 @@ record AcknowledgementResource(FleetLookup fleet, Acknowledgements acknowledgeme
                         .canBeTried()
                         .conditional()
                         .asks(this::set),
-                Endpoint.put("recoveries/:uid/acknowledgement", "Says that somebody has looked at it")
+                Endpoint.put("recoveries/:uid/acknowledgement", "Acknowledges a recovery")
                         .takes(AcknowledgementRequest.class)
                         .answers(RecoveryDocument.class)
                         .mayFail(UNKNOWN_RECOVERY, REFUSED_BY_STATE)
                         .canBeTried()
                         .asks(this::acknowledge),
-                Endpoint.post("acknowledgements", "Says that somebody has looked at several recoveries")
+                Endpoint.post("acknowledgements", "Acknowledges several recoveries")
                         .takes(AcknowledgementsRequest.class)
                         .answers(Acknowledged.class)
                         .mayFail(UNKNOWN_CLUSTER)

@@ -16,7 +16,7 @@ import java.util.Optional;
 /** Who changed what. */
 final class AuditResource {
 
-    private static final Query INSTANCE = Query.text("instance", "Only what was about that server.");
+    private static final Query INSTANCE = Query.text("instance", "Only entries about this server.");
     private static final Query TYPE = Query.text("type", "Only changes of that kind.");
 
     private final FleetLookup fleet;

@@ -37,14 +37,12 @@ final class CandidateResource {
 
     private static final Query PURPOSE = Query.word(
             "purpose",
-            "lag (the default): replicas that show how an online schema change weighs; rows: replicas that a tool for"
-                    + " such changes can read rows from.",
+            "lag (the default): replicas for throttling an online schema change; rows: replicas to read row events from.",
             "lag",
             "rows");
     private static final Query FILE = Query.text("file", "A file of its source's binary log.");
     private static final Query POSITION = Query.number("position", "A position in that file.");
-    private static final Query SECONDS =
-            Query.number("seconds", "How long to wait for it at most; 60 when not given, no more than 600.");
+    private static final Query SECONDS = Query.number("seconds", "The timeout; 60 by default, at most 600.");
 
     private static final long USUAL_SECONDS = 60;
     private static final long MOST_SECONDS = 600;
@@ -61,26 +59,26 @@ final class CandidateResource {
 
     List<Endpoint> endpoints() {
         return List.of(
-                Endpoint.get("instances/:instance/best-candidate", "Which replica would best take the others over")
+                Endpoint.get("instances/:instance/best-candidate", "The best candidate among a server's replicas")
                         .answers(BestCandidate.class)
                         .mayFail(UNKNOWN_INSTANCE, UNRESOLVABLE_NAME)
                         .asks(this::candidate),
                 Endpoint.get(
                                 "instances/:instance/executed-position",
-                                "How far it has executed its source's log, once it has got to a place there")
+                                "Waits until a replica has executed up to the given coordinates")
                         .takes(FILE, POSITION, SECONDS)
                         .answers(ExecutedPosition.class)
                         .mayFail(UNKNOWN_INSTANCE, UNRESOLVABLE_NAME, REFUSED)
                         .asks(this::await),
-                Endpoint.get("clusters/:cluster/control-replicas", "Replicas that online schema changes go by")
+                Endpoint.get("clusters/:cluster/control-replicas", "Control replicas for online schema changes")
                         .takes(PURPOSE)
                         .answersPage(InstanceDocument.class)
                         .mayFail(UNKNOWN_CLUSTER)
                         .by(this::controlReplicas),
-                Endpoint.get("candidates", "All promotion rules that hold now, by server")
+                Endpoint.get("candidates", "All active promotion rules, by server")
                         .answersPage(CandidateDocument.class)
                         .by(this::rules),
-                Endpoint.get("advertised-hosts", "All names that others use to replicate from servers, by server")
+                Endpoint.get("advertised-hosts", "All advertised host names, by server")
                         .answersPage(AdvertisedHostDocument.class)
                         .by(this::hosts));
     }

@@ -26,18 +26,18 @@ record ClusterDowntimeResource(FleetLookup fleet, Downtimes downtimes) {
     List<Endpoint> endpoints() {
         String downtime = "clusters/:cluster/downtime";
         return List.of(
-                Endpoint.get(downtime, "The downtime of all of it")
+                Endpoint.get(downtime, "A cluster's downtime")
                         .answers(ClusterDowntimeDocument.class)
                         .mayFail(UNKNOWN_CLUSTER, NOT_SET)
                         .by(this::shown),
-                Endpoint.put(downtime, "Downtimes all of it: nothing in it is repaired unasked until then")
+                Endpoint.put(downtime, "Begins a cluster downtime, which suppresses automatic recoveries")
                         .takes(DowntimeRequest.class)
                         .answers(ClusterDowntimeDocument.class)
                         .mayFail(UNKNOWN_CLUSTER, REFUSED_BY_STATE)
                         .canBeTried()
                         .conditional()
                         .asks(call -> set(call, Optional.of(Texts.period(call, fleet)))),
-                Endpoint.delete(downtime, "Ends it; its servers' own downtimes stay")
+                Endpoint.delete(downtime, "Ends a cluster downtime; server downtimes are kept")
                         .answersNothing()
                         .mayFail(UNKNOWN_CLUSTER, REFUSED_BY_STATE)
                         .canBeTried()
@@ -57,7 +57,7 @@ record ClusterDowntimeResource(FleetLookup fleet, Downtimes downtimes) {
         ClusterView cluster = fleet.cluster(call.path("cluster"));
         return document(fleet.state(), cluster)
                 .map(Reply::of)
-                .orElseThrow(() -> new Rejected(NOT_SET, "the cluster " + cluster.alias() + " has none"));
+                .orElseThrow(() -> new Rejected(NOT_SET, "the cluster " + cluster.alias() + " has no downtime"));
     }
 
     private CompletionStage<Reply> set(Call call, Optional<Downtimes.Period> downtime) {

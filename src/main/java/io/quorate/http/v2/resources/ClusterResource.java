@@ -31,10 +31,11 @@ import java.util.function.Predicate;
 final class ClusterResource {
 
     private static final Query HEALTH =
-            Query.word("health", "Clusters that fare so.", "healthy", "degraded", "failing");
+            Query.word("health", "Only clusters with this health.", "healthy", "degraded", "failing");
 
-    private static final Query AT =
-            Query.text("at", "What was recorded last by then, as 2026-05-01T10:00:00Z; without it, what is seen now.");
+    private static final Query AT = Query.text(
+            "at",
+            "Returns the latest snapshot up to this time, such as 2026-05-01T10:00:00Z, instead of the live topology.");
 
     private final FleetLookup fleet;
     private final Settings settings;
@@ -54,31 +55,33 @@ final class ClusterResource {
                         .answers(ClusterDocument.class)
                         .mayFail(UNKNOWN_CLUSTER)
                         .by(call -> Reply.of(document(fleet.cluster(call.path("cluster"))))),
-                Endpoint.get("clusters/:cluster/instances", "Its servers, by key")
+                Endpoint.get("clusters/:cluster/instances", "A cluster's servers, by key")
                         .takes(InstanceFilter.TAG, InstanceFilter.STATE, InstanceFilter.TEXT)
                         .answersPage(InstanceDocument.class)
                         .mayFail(UNKNOWN_CLUSTER)
                         .by(this::instances),
-                Endpoint.get("clusters/:cluster/topology", "Its tree, now or earlier, as lines for people and as links")
+                Endpoint.get(
+                                "clusters/:cluster/topology",
+                                "A cluster's live or recorded topology, as text and as links")
                         .takes(AT)
                         .answers(TopologyDocument.class)
                         .mayFail(UNKNOWN_CLUSTER, NOT_RECORDED)
                         .by(call -> Reply.of(tree(call))),
-                Endpoint.get("clusters/:cluster/problems", "Its servers that have a problem and no downtime")
+                Endpoint.get("clusters/:cluster/problems", "A cluster's servers that have a problem and no downtime")
                         .answersPage(InstanceDocument.class)
                         .mayFail(UNKNOWN_CLUSTER)
                         .by(this::problems),
-                Endpoint.get("clusters/:cluster/analysis", "What is diagnosed of its servers")
+                Endpoint.get("clusters/:cluster/analysis", "A cluster's diagnoses")
                         .answersPage(DiagnosisDocument.class)
                         .mayFail(UNKNOWN_CLUSTER)
                         .by(call -> diagnoses(call, List.of(fleet.cluster(call.path("cluster"))))),
-                Endpoint.get("analysis", "What is diagnosed, of all clusters")
+                Endpoint.get("analysis", "The diagnoses of all clusters")
                         .answersPage(DiagnosisDocument.class)
                         .by(call -> diagnoses(call, List.copyOf(fleet.view().clusters()))),
-                Endpoint.get("analysis/changes", "How diagnoses have changed, by time, as this node saw it")
+                Endpoint.get("analysis/changes", "This node's history of diagnoses")
                         .answersPage(DiagnosisChange.class)
                         .by(this::changes),
-                Endpoint.get("recoveries/filters", "What is recovered without being asked")
+                Endpoint.get("recoveries/filters", "The automatic recovery filters")
                         .answers(RecoveryFilters.class)
                         .by(call -> Reply.of(filters())));
     }

@@ -27,7 +27,7 @@ record DiscoveryResource(FleetLookup fleet, Discovery discovery, Settings settin
 
     List<Endpoint> endpoints() {
         return List.of(
-                Endpoint.post("instances", "Watches a server from now on, once it was reached")
+                Endpoint.post("instances", "Discovers a server")
                         .takes(DiscoveryRequest.class)
                         .answers(200, Watched.class)
                         .answers(201, Watched.class)

@@ -22,19 +22,19 @@ record HostnameResource(Ports ports, FleetLookup fleet) {
 
     List<Endpoint> endpoints() {
         return List.of(
-                Endpoint.get("names", "Names that were resolved, and to what; of this node")
+                Endpoint.get("names", "This node's host name cache")
                         .answersPage(ResolvedHost.class)
                         .here()
                         .by(this::names),
-                Endpoint.get("names/:host", "What a name stands for")
+                Endpoint.get("names/:host", "Resolves a host name")
                         .answers(ResolvedHost.class)
                         .mayFail(UNRESOLVABLE_NAME)
                         .asks(this::name),
-                Endpoint.delete("names", "Has this node resolve all names anew")
+                Endpoint.delete("names", "Clears this node's host name cache")
                         .answersNothing()
                         .here()
                         .asks(this::clear),
-                Endpoint.get("instances/:instance/connection", "Whether this node can open a connection to it")
+                Endpoint.get("instances/:instance/connection", "Tests the connection from this node to a server")
                         .answers(Reachability.class)
                         .here()
                         .mayFail(UNRESOLVABLE_NAME)

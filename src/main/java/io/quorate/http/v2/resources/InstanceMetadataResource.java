@@ -28,41 +28,43 @@ record InstanceMetadataResource(FleetLookup fleet, Downtimes downtimes) {
         String downtime = "instances/:instance/downtime";
         String maintenance = "instances/:instance/maintenance";
         return List.of(
-                Endpoint.get(downtime, "Its downtime")
+                Endpoint.get(downtime, "A server's downtime")
                         .answers(DowntimeDocument.class)
                         .mayFail(NOT_SET, UNRESOLVABLE_NAME)
                         .asks(call -> shown(call, this::downtime)),
-                Endpoint.put(downtime, "Downtimes it: its trouble is known and must not be acted upon")
+                Endpoint.put(downtime, "Begins a server's downtime, which suppresses its automatic recovery")
                         .takes(DowntimeRequest.class)
                         .answers(DowntimeDocument.class)
                         .mayFail(UNRESOLVABLE_NAME)
                         .canBeTried()
                         .conditional()
                         .asks(this::beginDowntime),
-                Endpoint.delete(downtime, "Ends its downtime; nothing happens when there is none")
+                Endpoint.delete(downtime, "Ends a server's downtime, if any")
                         .answersNothing()
                         .mayFail(UNRESOLVABLE_NAME)
                         .canBeTried()
                         .conditional()
                         .asks(this::endDowntime),
-                Endpoint.get(maintenance, "Its maintenance")
+                Endpoint.get(maintenance, "A server's maintenance lock")
                         .answers(MaintenanceDocument.class)
                         .mayFail(NOT_SET, UNRESOLVABLE_NAME)
                         .asks(call -> shown(call, this::maintenance)),
-                Endpoint.put(maintenance, "Locks it: neither analysed nor touched by others")
+                Endpoint.put(
+                                maintenance,
+                                "Locks a server for maintenance, which excludes it from analysis and operations")
                         .takes(DowntimeRequest.class)
                         .answers(MaintenanceDocument.class)
                         .mayFail(REFUSED_BY_STATE, UNRESOLVABLE_NAME)
                         .canBeTried()
                         .conditional()
                         .asks(this::beginMaintenance),
-                Endpoint.delete(maintenance, "Ends its maintenance; nothing happens when there is none")
+                Endpoint.delete(maintenance, "Ends a server's maintenance, if any")
                         .answersNothing()
                         .mayFail(REFUSED_BY_STATE, UNRESOLVABLE_NAME)
                         .canBeTried()
                         .conditional()
                         .asks(this::endMaintenance),
-                Endpoint.get("maintenances", "All maintenances that hold now")
+                Endpoint.get("maintenances", "All active maintenance locks")
                         .answersPage(MaintenanceDocument.class)
                         .by(this::maintenances));
     }
@@ -71,7 +73,7 @@ record InstanceMetadataResource(FleetLookup fleet, Downtimes downtimes) {
         return fleet.key(call.path("instance"))
                 .thenApply(key -> current.apply(key)
                         .map(Reply::of)
-                        .orElseThrow(() -> new Rejected(NOT_SET, "there is none on " + key)));
+                        .orElseThrow(() -> new Rejected(NOT_SET, "not set on " + key)));
     }
 
     private Optional<DowntimeDocument> downtime(InstanceKey key) {

@@ -48,7 +48,7 @@ final class InstanceResource {
                         .answers(InstanceDocument.class)
                         .mayFail(UNKNOWN_INSTANCE, UNRESOLVABLE_NAME)
                         .asks(this::instance),
-                Endpoint.get("instances/:instance/replicas", "The servers that replicate directly from it")
+                Endpoint.get("instances/:instance/replicas", "A server's direct replicas")
                         .answersPage(InstanceDocument.class)
                         .mayFail(UNKNOWN_INSTANCE, UNRESOLVABLE_NAME)
                         .asks(this::replicas));

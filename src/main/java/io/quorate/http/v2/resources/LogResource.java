@@ -30,9 +30,9 @@ final class LogResource {
 
     private static final Query TEXT = Query.text("text", "The whole text of the event.");
     private static final Query OTHER = Query.text("with", "host:port of the other server.");
-    private static final Query FILE = Query.text("file", "A file of the log; left out for where the log ends.");
+    private static final Query FILE = Query.text("file", "A log file; the end of the log if omitted.");
     private static final Query POSITION = Query.number("position", "A position in that file.");
-    private static final Query RELAY = Query.flag("relay", "In the relay logs, of two replicas of one source.");
+    private static final Query RELAY = Query.flag("relay", "Correlates the relay logs of two replicas of one source.");
 
     private final FleetLookup fleet;
     private final Ports ports;
@@ -48,17 +48,17 @@ final class LogResource {
 
     List<Endpoint> endpoints() {
         return List.of(
-                event("last-marker", "The last marker in its logs", (call, key) -> logs().lastMarker(key)),
+                event("last-marker", "A server's last Pseudo-GTID entry", (call, key) -> logs().lastMarker(key)),
                 event(
                                 "log-event",
-                                "The newest event in its binary log with exactly this text",
+                                "The newest binlog event with exactly this text",
                                 (call, key) -> logs().find(key, needed(call, TEXT)))
                         .takes(TEXT),
                 event(
                         "last-executed-event",
-                        "The last event of its relay logs that it has executed",
+                        "A replica's last executed relay log event",
                         (call, key) -> logs().lastExecuted(key)),
-                Endpoint.get("instances/:instance/same-position", "Where a place in its log lies in another server's")
+                Endpoint.get("instances/:instance/same-position", "Finds the equivalent coordinates on another server")
                         .takes(OTHER, FILE, POSITION, RELAY)
                         .answers(Told.class)
                         .forWriters()

@@ -36,52 +36,52 @@ record NamingResource(FleetLookup fleet, InstanceMetadata instances, Clusters cl
         String host = "instances/:instance/advertised-host";
         String alias = "clusters/:cluster/alias";
         return List.of(
-                Endpoint.get(candidate, "Its registered promotion rule")
+                Endpoint.get(candidate, "A server's registered promotion rule")
                         .answers(CandidateDocument.class)
                         .mayFail(NOT_SET, UNRESOLVABLE_NAME)
                         .asks(this::candidate),
-                Endpoint.put(candidate, "Registers a promotion rule, or renews its life")
+                Endpoint.put(candidate, "Registers or renews a promotion rule")
                         .takes(CandidateRequest.class)
                         .answers(CandidateDocument.class)
                         .mayFail(UNRESOLVABLE_NAME)
                         .canBeTried()
                         .conditional()
                         .asks(this::register),
-                Endpoint.delete(candidate, "Withdraws the registered rule: its own query decides again")
+                Endpoint.delete(candidate, "Withdraws the registered rule; DetectPromotionRuleQuery applies again")
                         .answersNothing()
                         .mayFail(UNRESOLVABLE_NAME)
                         .canBeTried()
                         .conditional()
                         .asks(this::withdraw),
-                Endpoint.get(host, "The name that others use to replicate from it")
+                Endpoint.get(host, "The host name that replicas use for this source")
                         .answers(AdvertisedHostDocument.class)
                         .mayFail(NOT_SET, UNRESOLVABLE_NAME)
                         .asks(this::host),
-                Endpoint.put(host, "Has others use another name to replicate from it")
+                Endpoint.put(host, "Sets the host name that replicas use for this source")
                         .takes(AdvertisedHostRequest.class)
                         .answers(AdvertisedHostDocument.class)
                         .mayFail(UNRESOLVABLE_NAME)
                         .canBeTried()
                         .conditional()
                         .asks(this::rename),
-                Endpoint.delete(host, "Has others use its own name again")
+                Endpoint.delete(host, "Removes the advertised host name")
                         .answersNothing()
                         .mayFail(UNRESOLVABLE_NAME)
                         .canBeTried()
                         .conditional()
                         .asks(this::unname),
-                Endpoint.get(alias, "Its alias")
+                Endpoint.get(alias, "A cluster's alias")
                         .answers(AliasDocument.class)
                         .mayFail(UNKNOWN_CLUSTER)
                         .by(call -> Reply.of(alias(fleet.state(), fleet.cluster(call.path("cluster"))))),
-                Endpoint.put(alias, "Sets an alias, which outranks what its servers say")
+                Endpoint.put(alias, "Overrides a cluster's detected alias")
                         .takes(AliasRequest.class)
                         .answers(AliasDocument.class)
                         .mayFail(UNKNOWN_CLUSTER, REFUSED_BY_STATE)
                         .canBeTried()
                         .conditional()
                         .asks(this::setAlias),
-                Endpoint.delete(alias, "Removes the alias that was set")
+                Endpoint.delete(alias, "Removes the alias override")
                         .answersNothing()
                         .mayFail(UNKNOWN_CLUSTER)
                         .canBeTried()
@@ -124,7 +124,7 @@ record NamingResource(FleetLookup fleet, InstanceMetadata instances, Clusters cl
         return fleet.key(call.path("instance"))
                 .thenApply(key -> host(key)
                         .map(Reply::of)
-                        .orElseThrow(() -> new Rejected(NOT_SET, key + " goes by its own name")));
+                        .orElseThrow(() -> new Rejected(NOT_SET, key + " has no advertised host name")));
     }
 
     private CompletionStage<Reply> rename(Call call) {

@@ -14,7 +14,7 @@ import java.util.List;
 /** The node that is asked. */
 final class NodeResource {
 
-    private static final Query SECONDS = Query.number("seconds", "Of the last so many seconds; 60 when not given.");
+    private static final Query SECONDS = Query.number("seconds", "The time window in seconds; 60 by default.");
     private static final long USUAL_SECONDS = 60;
     private static final long MOST_SECONDS = 86_400;
 
@@ -28,7 +28,7 @@ final class NodeResource {
 
     List<Endpoint> endpoints() {
         return List.of(
-                Endpoint.get("node", "The node that is asked, and who leads; 503 when it is not healthy")
+                Endpoint.get("node", "The responding node and the leader; 503 if the node is unhealthy")
                         .answers(NodeDocument.class)
                         .answers(503, NodeDocument.class)
                         .here()

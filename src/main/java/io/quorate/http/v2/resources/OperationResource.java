@@ -35,13 +35,11 @@ record OperationResource(FleetLookup fleet, Services services) {
 
     List<Endpoint> endpoints() {
         return List.of(
-                Endpoint.get("operations", "Kinds of operations on servers, with what each takes")
+                Endpoint.get("operations", "The available operations and their options")
                         .answersPage(OperationDocument.class)
                         .by(call -> Paging.byName(
                                 call, OperationCatalog.ALL, OperationKind::name, OperationKind::document)),
-                Endpoint.post(
-                                "operations",
-                                "Carries an operation out, or shows what it would do, statement by statement")
+                Endpoint.post("operations", "Runs an operation, or shows its SQL in a dry run")
                         .takes(OperationRequest.class)
                         .answers(OutcomeDocument.class)
                         .answers(PlanDocument.class)

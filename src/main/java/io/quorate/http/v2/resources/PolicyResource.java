@@ -26,11 +26,11 @@ record PolicyResource(FleetLookup fleet, Clusters clusters) {
     List<Endpoint> endpoints() {
         String policy = "clusters/:cluster/policy";
         return List.of(
-                Endpoint.get(policy, "The settings that hold for it, and who decides on each")
+                Endpoint.get(policy, "A cluster's effective settings and their origins")
                         .answers(PolicyDocument.class)
                         .mayFail(UNKNOWN_CLUSTER)
                         .by(call -> Reply.of(document(fleet.state(), fleet.cluster(call.path("cluster"))))),
-                Endpoint.put(policy, "Sets these for it alone, and leaves all others to the configuration")
+                Endpoint.put(policy, "Replaces a cluster's overrides")
                         .takes(PolicyRequest.class)
                         .answers(PolicyDocument.class)
                         .mayFail(UNKNOWN_CLUSTER, REFUSED_BY_STATE)
@@ -38,14 +38,14 @@ record PolicyResource(FleetLookup fleet, Clusters clusters) {
                         .conditional()
                         .asks(call ->
                                 set(call, true, call.body(PolicyRequest.class).settings())),
-                Endpoint.patch(policy, "Changes some settings of its own")
+                Endpoint.patch(policy, "Changes some of a cluster's overrides")
                         .takes(PolicyChange.class)
                         .answers(PolicyDocument.class)
                         .mayFail(UNKNOWN_CLUSTER, REFUSED_BY_STATE)
                         .canBeTried()
                         .conditional()
                         .asks(call -> set(call, false, texts(call.body(PolicyChange.class)))),
-                Endpoint.delete(policy, "Leaves everything to the configuration again")
+                Endpoint.delete(policy, "Removes all of a cluster's overrides")
                         .answersNothing()
                         .mayFail(UNKNOWN_CLUSTER, REFUSED_BY_STATE)
                         .canBeTried()

@@ -40,7 +40,7 @@ record PoolResource(FleetLookup fleet, Pools pools) {
                         .by(call -> Reply.of(pool(fleet.state(), call.path("pool"))
                                 .orElseThrow(
                                         () -> new Rejected(NOT_SET, "there is no pool '" + call.path("pool") + "'")))),
-                Endpoint.put(pool, "Sets the members of a pool, or renews its life")
+                Endpoint.put(pool, "Sets or renews the members of a pool")
                         .takes(PoolRequest.class)
                         .answers(PoolDocument.class)
                         .mayFail(UNRESOLVABLE_NAME)
@@ -50,7 +50,7 @@ record PoolResource(FleetLookup fleet, Pools pools) {
                         .answersNothing()
                         .canBeTried()
                         .asks(this::remove),
-                Endpoint.get("clusters/:cluster/pools", "Pools with servers of a cluster, and those of its servers")
+                Endpoint.get("clusters/:cluster/pools", "Pools, limited to the servers of one cluster")
                         .answersPage(PoolDocument.class)
                         .mayFail(UNKNOWN_CLUSTER)
                         .by(this::ofCluster));

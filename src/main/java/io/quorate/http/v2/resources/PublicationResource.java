@@ -27,7 +27,7 @@ record PublicationResource(FleetLookup fleet, Publication publication) {
                         .mayFail(REFUSED)
                         .canBeTried()
                         .asks(call -> publish(call, () -> fleet.view().clusters())),
-                Endpoint.post("clusters/:cluster/publication", "Writes its primary to the key-value store")
+                Endpoint.post("clusters/:cluster/publication", "Writes a cluster's primary to the key-value store")
                         .answers(Published.class)
                         .mayFail(UNKNOWN_CLUSTER, REFUSED)
                         .canBeTried()

@@ -38,12 +38,12 @@ final class QuarantineResource {
 
     List<Endpoint> endpoints() {
         return List.of(
-                Endpoint.get("quarantined", "Servers that came back with transactions that nobody else has")
+                Endpoint.get("quarantined", "Servers that returned with errant transactions")
                         .answersPage(QuarantinedDocument.class)
                         .by(this::quarantined),
                 Endpoint.get(
                                 "instances/:instance/own-transactions",
-                                "Its transactions that nobody else has, out of its binary log")
+                                "A server's errant transactions, from its binary log")
                         .answersPage(OwnTransactionDocument.class)
                         .forWriters()
                         .mayFail(UNKNOWN_INSTANCE, UNRESOLVABLE_NAME, REFUSED)
@@ -93,7 +93,7 @@ final class QuarantineResource {
 
     private static OracleGtidSet oracle(GtidSet set) {
         return set.fold(oracle -> oracle, mariaDb -> {
-            throw new Rejected(REFUSED, "MariaDB's transactions cannot be picked out of a log one by one: mysqlbinlog");
+            throw new Rejected(REFUSED, "Extracting transactions is not supported on MariaDB; use mysqlbinlog");
         });
     }
 

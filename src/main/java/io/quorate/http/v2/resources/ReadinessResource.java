@@ -30,14 +30,14 @@ final class ReadinessResource {
 
     List<Endpoint> endpoints() {
         return List.of(
-                Endpoint.get("readiness", "Whether each cluster would survive its primary, worst first")
+                Endpoint.get("readiness", "The failover readiness of every cluster, worst first")
                         .answers(FleetReadiness.class)
                         .by(call -> Reply.of(ports.recovery().foresight().readiness(fleet.view()))),
-                Endpoint.get("clusters/:cluster/readiness", "What would happen if its primary died now")
+                Endpoint.get("clusters/:cluster/readiness", "What would happen if a cluster's primary failed now")
                         .answers(ReadinessDocument.class)
                         .mayFail(UNKNOWN_CLUSTER)
                         .by(call -> of(call, ReadinessQueries::readiness)),
-                Endpoint.get("clusters/:cluster/why", "Why it is, or is not, being recovered")
+                Endpoint.get("clusters/:cluster/why", "Why a cluster is, or is not, being recovered")
                         .answers(WhyDocument.class)
                         .mayFail(UNKNOWN_CLUSTER)
                         .by(call -> of(call, ReadinessQueries::why)));

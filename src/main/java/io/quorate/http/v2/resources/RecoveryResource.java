@@ -38,9 +38,9 @@ import java.util.function.Predicate;
 record RecoveryResource(FleetLookup fleet, Recoveries recoveries) {
 
     private static final Query CLUSTER =
-            Query.text("cluster", "Those of a cluster: its name or alias, now or at that time.");
-    private static final Query INSTANCE = Query.text("instance", "Those of a failed or promoted server.");
-    private static final Query ACKNOWLEDGED = Query.flag("acknowledged", "Whether somebody acknowledged it.");
+            Query.text("cluster", "Filters by a cluster's current or former name or alias.");
+    private static final Query INSTANCE = Query.text("instance", "Filters by the failed or promoted server.");
+    private static final Query ACKNOWLEDGED = Query.flag("acknowledged", "Whether the recovery is acknowledged.");
     private static final Query STATE = Query.word(
             "state",
             "running; ended; active: it blocks others now; successful; failed.",
@@ -56,25 +56,23 @@ record RecoveryResource(FleetLookup fleet, Recoveries recoveries) {
                         .takes(CLUSTER, INSTANCE, STATE, ACKNOWLEDGED)
                         .answersPage(RecoveryDocument.class)
                         .by(this::recoveries),
-                Endpoint.post("recoveries", "Recovers a failed server now; answered when that is over")
+                Endpoint.post("recoveries", "Recovers a failed server and waits for the result")
                         .takes(RecoveryRequest.class)
                         .answers(Recovered.class)
                         .mayFail(NOT_RECOVERED, UNRESOLVABLE_NAME)
                         .asks(this::recover),
-                Endpoint.get(
-                                "recoveries/blocked",
-                                "Recoveries that something stands in the way of, as this node saw it")
+                Endpoint.get("recoveries/blocked", "Recoveries that are blocked on this node")
                         .answersPage(BlockedDocument.class)
                         .by(this::blocked),
                 Endpoint.get("recoveries/:uid", "One recovery")
                         .answers(RecoveryDocument.class)
                         .mayFail(UNKNOWN_RECOVERY)
                         .by(call -> Reply.of(RecoveryDocument.of(recovery(call)))),
-                Endpoint.get("recoveries/:uid/steps", "What happened in it, oldest first")
+                Endpoint.get("recoveries/:uid/steps", "A recovery's steps, oldest first")
                         .answersPage(StepDocument.class)
                         .mayFail(UNKNOWN_RECOVERY)
                         .by(this::steps),
-                Endpoint.get("clusters/:cluster/recoveries", "Its recoveries, newest first")
+                Endpoint.get("clusters/:cluster/recoveries", "A cluster's recoveries, newest first")
                         .takes(STATE, ACKNOWLEDGED)
                         .answersPage(RecoveryDocument.class)
                         .mayFail(UNKNOWN_CLUSTER)
@@ -83,7 +81,7 @@ record RecoveryResource(FleetLookup fleet, Recoveries recoveries) {
                         .takes(CLUSTER, INSTANCE)
                         .answersPage(DetectionDocument.class)
                         .by(this::detections),
-                Endpoint.get("detections/:id", "One of them")
+                Endpoint.get("detections/:id", "One detected failure")
                         .answers(DetectionDocument.class)
                         .mayFail(UNKNOWN_DETECTION)
                         .by(this::detection));

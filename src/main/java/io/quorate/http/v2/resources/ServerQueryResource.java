@@ -26,8 +26,9 @@ import java.util.concurrent.CompletionStage;
 final class ServerQueryResource {
 
     private static final Query SOURCE = Query.text("source", "host:port of the server to replicate from.");
-    private static final Query BY_GTID = Query.flag("byGtid", "By global transaction ids and by nothing else.");
-    private static final Query STATEMENT = Query.text("statement", "What to do while replication is stopped.");
+    private static final Query BY_GTID = Query.flag("byGtid", "Requires GTID auto-positioning.");
+    private static final Query STATEMENT =
+            Query.text("statement", "The statement to run while replication is stopped.");
 
     private final FleetLookup fleet;
     private final Ports ports;
@@ -39,12 +40,12 @@ final class ServerQueryResource {
 
     List<Endpoint> endpoints() {
         return List.of(
-                Endpoint.get("instances/:instance/compatibility", "Whether it can replicate from another server")
+                Endpoint.get("instances/:instance/compatibility", "Whether a server can replicate from another")
                         .takes(SOURCE, BY_GTID)
                         .answers(Compatible.class)
                         .mayFail(UNKNOWN_INSTANCE, UNRESOLVABLE_NAME)
                         .asks(this::compatibility),
-                Endpoint.get("instances/:instance/errant-logs", "Its binary logs that hold errant transactions")
+                Endpoint.get("instances/:instance/errant-logs", "The binary logs that contain errant transactions")
                         .answers(Told.class)
                         .mayFail(UNKNOWN_INSTANCE, UNRESOLVABLE_NAME, REFUSED)
                         .asks(call -> fleet.instance(call.path("instance"))
@@ -55,7 +56,7 @@ final class ServerQueryResource {
                                                 .errantLogs(found.member().key())))),
                 Endpoint.get(
                                 "instances/:instance/restart-statements",
-                                "Statements that stop replication, do something, and start it as it was")
+                                "Wraps a statement in those that stop and restart replication")
                         .takes(STATEMENT)
                         .answers(Told.class)
                         .mayFail(UNKNOWN_INSTANCE, UNRESOLVABLE_NAME, REFUSED)

@@ -40,28 +40,28 @@ record SubmissionResource(FleetLookup fleet, Services services, TokenGenerator f
     List<Endpoint> endpoints() {
         String domain = "clusters/:cluster/domain-instance";
         return List.of(
-                Endpoint.get("host-attributes", "What was said of hosts, by host and name")
+                Endpoint.get("host-attributes", "All host attributes, by host and name")
                         .takes(NAME, CONTAINS)
                         .answersPage(HostAttributeDocument.class)
                         .by(call -> attributes(call, host -> true)),
-                Endpoint.get("hosts/:host/attributes", "What was said of a host, by name")
+                Endpoint.get("hosts/:host/attributes", "A host's attributes, by name")
                         .answersPage(HostAttributeDocument.class)
                         .by(call -> attributes(call, call.path("host")::equals)),
-                Endpoint.put("hosts/:host/attributes/:attribute", "Says something of a host")
+                Endpoint.put("hosts/:host/attributes/:attribute", "Sets a host attribute")
                         .takes(HostAttributeRequest.class)
                         .answers(HostAttributeDocument.class)
                         .canBeTried()
                         .asks(this::putAttribute),
-                Endpoint.get(domain, "Which server was noted for its domain")
+                Endpoint.get(domain, "The server recorded for a cluster's domain")
                         .answers(DomainInstance.class)
                         .mayFail(UNKNOWN_CLUSTER, NOT_SET, REFUSED)
                         .by(this::domainInstance),
-                Endpoint.put(domain, "Notes the one primary that takes writes for its domain")
+                Endpoint.put(domain, "Records the writable primary for a cluster's domain")
                         .answers(DomainInstance.class)
                         .mayFail(UNKNOWN_CLUSTER, REFUSED, REFUSED_BY_STATE)
                         .canBeTried()
                         .asks(this::setDomainInstance),
-                Endpoint.post("access-tokens", "Makes a token with which somebody may open the page")
+                Endpoint.post("access-tokens", "Creates an access token for the web UI")
                         .takes(AccessTokenRequest.class)
                         .answers(201, AccessTokenDocument.class)
                         .canBeTried()

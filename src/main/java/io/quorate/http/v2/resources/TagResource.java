@@ -24,7 +24,7 @@ import java.util.regex.Pattern;
 /** Tags on servers. They may be set before a server is watched. */
 record TagResource(FleetLookup fleet, Tags tags) {
 
-    private static final Query VALUE = Query.text("value", "Only where it has that value.");
+    private static final Query VALUE = Query.text("value", "Only tags with this value.");
 
     /** What a filter can name. */
     private static final Pattern NAME = Pattern.compile("[^\\s=,~!]{1,128}");
@@ -32,11 +32,11 @@ record TagResource(FleetLookup fleet, Tags tags) {
     List<Endpoint> endpoints() {
         String path = "instances/:instance/tags";
         return List.of(
-                Endpoint.get(path, "Its tags, by name")
+                Endpoint.get(path, "A server's tags, by name")
                         .answersPage(TagDocument.class)
                         .mayFail(UNRESOLVABLE_NAME)
                         .asks(this::list),
-                Endpoint.get(path + "/:tag", "One of its tags")
+                Endpoint.get(path + "/:tag", "One tag of a server")
                         .answers(TagDocument.class)
                         .mayFail(NOT_SET, UNRESOLVABLE_NAME)
                         .asks(this::tag),

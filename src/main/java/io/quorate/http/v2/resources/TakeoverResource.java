@@ -36,7 +36,7 @@ record TakeoverResource(FleetLookup fleet, Recoveries recoveries) {
 
     List<Endpoint> endpoints() {
         return List.of(
-                Endpoint.post("clusters/:cluster/takeover", "Lets a replica take over from a primary that is well")
+                Endpoint.post("clusters/:cluster/takeover", "Gracefully replaces a healthy primary with a replica")
                         .takes(TakeoverRequest.class)
                         .answers(TakeoverDocument.class)
                         .answers(PlanDocument.class)
@@ -85,7 +85,7 @@ record TakeoverResource(FleetLookup fleet, Recoveries recoveries) {
             return Reply.of(PlanDocument.of(previewed.preview()));
         }
         if (told instanceof BrokenOff off) {
-            throw new Rejected(NOT_RECOVERED, "broken off: " + off.reason());
+            throw new Rejected(NOT_RECOVERED, "interrupted: " + off.reason());
         }
         Ended ended = (Ended) told;
         if (!ended.result().isSuccessful()) {

@@ -104,7 +104,7 @@ class AuditLogRoutesTest {
         node.send(HttpRequest.PUT("/api/v2/instances/db2:3306/tags/role").withEntity("{\"value\":1,\"other\":2}"));
         assertThat(audit("").get(0).get("Message").asText())
                 .startsWith("failed: ")
-                .contains("other");
+                .contains("'value'");
     }
 
     @Test
