@@ -30,6 +30,9 @@ final class WhyText {
         for (JsonNode failure : why.path("failures")) {
             lines.addAll(outlooks.lines(failure));
         }
+        for (JsonNode tally : why.path("votes")) {
+            lines.addAll(Paragraph.lines("Votes: ", tally.path("summary").asText()));
+        }
         if (!why.path("primary").isNull()) {
             lines.add("");
             lines.addAll(outlooks.lines(why.path("primary")));

@@ -16,6 +16,7 @@ final class Checks {
             PublishingChecks::check,
             AddressChecks::check,
             NodeChecks::check,
+            PeerChecks::check,
             HttpChecks::check,
             PatternChecks::check,
             HookChecks::check);

@@ -5,7 +5,7 @@ import java.time.Instant;
 import java.util.Optional;
 
 /**
- * All this node knows of one server at first hand: its last good probe and how the latest attempts went.
+ * All this node knows of one server: its last good probe and how the latest attempts went.
  *
  * @param instance the last good probe; empty for a server known by name only (a seed, a source nobody could reach)
  * @param lastAttempted when the latest probe began, be it still under way
@@ -16,6 +16,7 @@ import java.util.Optional;
  * @param failingSince when the first of the latest unbroken row of bad probes or missed pulses began
  * @param failedAttempts how many bad probes and missed pulses that row has; 0 after a good probe
  * @param latency how long the last good probe took
+ * @param observer the node that made the latest probe; empty for this node
  */
 public record Observation(
         InstanceKey key,
@@ -27,7 +28,50 @@ public record Observation(
         Optional<ProbeFailure> failure,
         Optional<Instant> failingSince,
         int failedAttempts,
-        Duration latency) {
+        Duration latency,
+        Optional<String> observer) {
+
+    /** An observation by this node. */
+    public Observation(
+            InstanceKey key,
+            Optional<Instance> instance,
+            Optional<Instant> lastAttempted,
+            Optional<Instant> lastChecked,
+            Optional<Instant> lastSeen,
+            boolean partialSuccess,
+            Optional<ProbeFailure> failure,
+            Optional<Instant> failingSince,
+            int failedAttempts,
+            Duration latency) {
+        this(
+                key,
+                instance,
+                lastAttempted,
+                lastChecked,
+                lastSeen,
+                partialSuccess,
+                failure,
+                failingSince,
+                failedAttempts,
+                latency,
+                Optional.empty());
+    }
+
+    /** The same result, attributed to another node. */
+    public Observation observedBy(String node) {
+        return new Observation(
+                key,
+                instance,
+                lastAttempted,
+                lastChecked,
+                lastSeen,
+                partialSuccess,
+                failure,
+                failingSince,
+                failedAttempts,
+                latency,
+                Optional.of(node));
+    }
 
     /** A server that was named but never probed. */
     public static Observation unprobed(InstanceKey key) {
@@ -86,7 +130,8 @@ public record Observation(
                 failure,
                 failingSince,
                 failedAttempts,
-                latency);
+                latency,
+                observer);
     }
 
     /** The same, filed under the name the server goes by. */
@@ -101,7 +146,8 @@ public record Observation(
                 failure,
                 failingSince,
                 failedAttempts,
-                latency);
+                latency,
+                observer);
     }
 
     /** While a probe is under way. */
@@ -116,7 +162,8 @@ public record Observation(
                 failure,
                 failingSince,
                 failedAttempts,
-                latency);
+                latency,
+                observer);
     }
 
     /** Whether the latest ended probe was a good one. */

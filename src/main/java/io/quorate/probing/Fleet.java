@@ -19,6 +19,7 @@ import java.util.HashSet;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
 import java.util.function.Consumer;
 import java.util.function.Function;
@@ -50,12 +51,14 @@ public final class Fleet extends AbstractBehavior<Fleet.Command> {
     /** Probe this one at once, watched or not, and tell what came out. */
     public record Look(InstanceKey key, ActorRef<Observation> replyTo) implements Command {}
 
-    /** Exactly these servers have replicas and are to be pulsed. */
-    public record Pulse(Set<InstanceKey> keys) implements Command {
-        public Pulse {
-            keys = Set.copyOf(keys);
-        }
-    }
+    /** As {@link Look}, but a server that is not watched is answered as unprobed. */
+    public record Check(InstanceKey key, ActorRef<Observation> replyTo) implements Command {}
+
+    /** Another node has probed a server. */
+    public record Offer(Observation result) implements Command {}
+
+    /** The server has gained its first replica and is pinged from now on, or has lost its last one. */
+    public record Pulse(InstanceKey key, boolean isPulsed) implements Command {}
 
     /** Exactly these servers are to be seen as soon as they come back. */
     public record Await(Set<InstanceKey> keys) implements Command {
@@ -71,34 +74,22 @@ public final class Fleet extends AbstractBehavior<Fleet.Command> {
     private static final double RESTART_JITTER = 0.2;
 
     private final ServerGateways gateways;
-    private final Consumer<Observation> sink;
-    private final Settings settings;
-    private final Executor blocking;
-    private final InstantSource clock;
+    private final ProbeServices services;
     private final Map<InstanceKey, ActorRef<Prober.Command>> probers = new HashMap<>();
     private final Set<InstanceKey> leaving = new HashSet<>();
     private long started;
     private Set<InstanceKey> watched = Set.of();
 
     /** Read by probers that begin, and begin again after a fault. */
-    private volatile Set<InstanceKey> pulsed = Set.of();
+    private final Set<InstanceKey> pulsed = ConcurrentHashMap.newKeySet();
 
     /** As {@link #pulsed}. */
     private volatile Set<InstanceKey> awaited = Set.of();
 
-    private Fleet(
-            ActorContext<Command> context,
-            ServerGateways gateways,
-            Consumer<Observation> sink,
-            Settings settings,
-            Executor blocking,
-            InstantSource clock) {
+    private Fleet(ActorContext<Command> context, ServerGateways gateways, ProbeServices services) {
         super(context);
         this.gateways = gateways;
-        this.sink = sink;
-        this.settings = settings;
-        this.blocking = blocking;
-        this.clock = clock;
+        this.services = services;
     }
 
     /**
@@ -113,9 +104,12 @@ public final class Fleet extends AbstractBehavior<Fleet.Command> {
             Settings settings,
             Executor blocking,
             InstantSource clock) {
+        return create(gateways, new ProbeServices(sink, settings, blocking, blocking, ProbeSharing.NONE, clock));
+    }
+
+    public static Behavior<Command> create(ServerGateways gateways, ProbeServices services) {
         // Whatever goes wrong with one server, the others are probed.
-        return Behaviors.supervise(Behaviors.<Command>setup(
-                        context -> new Fleet(context, gateways, sink, settings, blocking, clock)))
+        return Behaviors.supervise(Behaviors.<Command>setup(context -> new Fleet(context, gateways, services)))
                 .onFailure(SupervisorStrategy.resume());
     }
 
@@ -125,6 +119,8 @@ public final class Fleet extends AbstractBehavior<Fleet.Command> {
                 .onMessage(Watch.class, this::onWatch)
                 .onMessage(ProbeNow.class, this::onProbeNow)
                 .onMessage(Look.class, this::onLook)
+                .onMessage(Check.class, this::onCheck)
+                .onMessage(Offer.class, m -> tell(m.result().key(), new Prober.Offer(m.result())))
                 .onMessage(Pulse.class, this::onPulse)
                 .onMessage(Await.class, this::onAwait)
                 .onMessage(Ended.class, this::onEnded)
@@ -163,9 +159,24 @@ public final class Fleet extends AbstractBehavior<Fleet.Command> {
     }
 
     private Behavior<Command> onPulse(Pulse pulse) {
-        Set<InstanceKey> before = pulsed;
-        pulsed = pulse.keys();
-        tellDifference(before, pulsed, Prober.SetPulsed::new);
+        if (pulse.isPulsed()) {
+            pulsed.add(pulse.key());
+        } else {
+            pulsed.remove(pulse.key());
+        }
+        return tell(pulse.key(), new Prober.SetPulsed(pulse.isPulsed()));
+    }
+
+    private Behavior<Command> onCheck(Check check) {
+        if (!watched.contains(check.key())) {
+            check.replyTo().tell(Observation.unprobed(check.key()));
+            return this;
+        }
+        return tell(check.key(), new Prober.ProbeNow(Optional.of(check.replyTo())));
+    }
+
+    private Behavior<Command> tell(InstanceKey key, Prober.Command message) {
+        Optional.ofNullable(probers.get(key)).ifPresent(prober -> prober.tell(message));
         return this;
     }
 
@@ -191,7 +202,7 @@ public final class Fleet extends AbstractBehavior<Fleet.Command> {
         Behavior<Prober.Command> behavior = Behaviors.supervise(Behaviors.<Prober.Command>setup(context -> {
                     context.getSelf().tell(new Prober.SetPulsed(pulsed.contains(key)));
                     context.getSelf().tell(new Prober.SetAwaited(awaited.contains(key)));
-                    return Prober.create(gateways.forProbing(key), sink, settings, blocking, clock);
+                    return Prober.create(gateways.forProbing(key), services);
                 }))
                 .onFailure(SupervisorStrategy.restartWithBackoff(RESTART_AT_FIRST, RESTART_AT_MOST, RESTART_JITTER));
         String name = "prober-" + URLEncoder.encode(key.toUriAuthority(), StandardCharsets.UTF_8) + "-" + ++started;

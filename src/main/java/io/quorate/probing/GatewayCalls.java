@@ -16,19 +16,21 @@ import org.jspecify.annotations.Nullable;
 final class GatewayCalls {
 
     private final ServerGateway gateway;
-    private final Executor blocking;
+    private final Executor routine;
+    private final Executor urgent;
 
-    GatewayCalls(ServerGateway gateway, Executor blocking) {
+    GatewayCalls(ServerGateway gateway, Executor routine, Executor urgent) {
         this.gateway = gateway;
-        this.blocking = blocking;
+        this.routine = routine;
+        this.urgent = urgent;
     }
 
-    CompletionStage<Instance> probe() {
-        return CompletableFuture.supplyAsync(this::probeNow, blocking);
+    CompletionStage<Instance> probe(boolean isUrgent) {
+        return CompletableFuture.supplyAsync(this::probeNow, isUrgent ? urgent : routine);
     }
 
-    CompletionStage<Void> ping(Duration timeout) {
-        return CompletableFuture.runAsync(() -> pingNow(timeout), blocking);
+    CompletionStage<Void> ping(Duration timeout, boolean isUrgent) {
+        return CompletableFuture.runAsync(() -> pingNow(timeout), isUrgent ? urgent : routine);
     }
 
     Optional<Duration> silence() {
@@ -37,7 +39,7 @@ final class GatewayCalls {
 
     /** Gives up the connection, which breaks off a call under way. */
     void close() {
-        blocking.execute(gateway::close);
+        urgent.execute(gateway::close);
     }
 
     private Instance probeNow() {

@@ -30,6 +30,8 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>A server that is <em>awaited</em> is pinged while it is healthy and for as long as it fails, so that it is
  * probed within a fraction of a second of its return. That it still fails is told at the poll rhythm only.
+ *
+ * <p>With shared probing, another node's result can replace a regular probe ({@link PeerResults}).
  */
 public final class Prober {
 
@@ -51,6 +53,9 @@ public final class Prober {
 
     /** Whether the server, once it fails, is to be seen as soon as it comes back. */
     public record SetAwaited(boolean isAwaited) implements Command {}
+
+    /** Another node has probed the server. */
+    record Offer(Observation result) implements Command {}
 
     /** Give up the connection and end. */
     public enum Stop implements Command {
@@ -82,21 +87,26 @@ public final class Prober {
     private final Consumer<Observation> sink;
     private final Settings settings;
     private final InstantSource clock;
+    private final ProbeSharing sharing;
+    private final PeerResults peers;
     private long attempts;
+
+    /** How many of the waiting requests are older than the running probe. */
+    private int answerable;
 
     private Prober(
             ActorContext<Command> context,
             TimerScheduler<Command> timers,
-            GatewayCalls calls,
-            Consumer<Observation> sink,
-            Settings settings,
-            InstantSource clock) {
+            ServerGateway gateway,
+            ProbeServices services) {
         this.context = context;
         this.timers = timers;
-        this.calls = calls;
-        this.sink = sink;
-        this.settings = settings;
-        this.clock = clock;
+        this.calls = new GatewayCalls(gateway, services.routine(), services.urgent());
+        this.sink = services.sink();
+        this.settings = services.settings();
+        this.clock = services.clock();
+        this.sharing = services.sharing();
+        this.peers = new PeerResults(sharing, settings.pollPeriod());
     }
 
     /**
@@ -112,8 +122,12 @@ public final class Prober {
             Settings settings,
             Executor blocking,
             InstantSource clock) {
+        return create(gateway, new ProbeServices(sink, settings, blocking, blocking, ProbeSharing.NONE, clock));
+    }
+
+    static Behavior<Command> create(ServerGateway gateway, ProbeServices services) {
         return Behaviors.setup(context -> Behaviors.withTimers(timers -> {
-            Prober prober = new Prober(context, timers, new GatewayCalls(gateway, blocking), sink, settings, clock);
+            Prober prober = new Prober(context, timers, gateway, services);
             ProberState state = ProberState.ofUnprobed(gateway.key());
             return prober.startProbe(state);
         }));
@@ -123,20 +137,22 @@ public final class Prober {
 
     private Behavior<Command> resting(ProberState state) {
         return receive(state)
-                .onMessage(ProbeNow.class, m -> look(state.wanting(m.replyTo())))
+                .onMessage(ProbeNow.class, m -> look(demand(state, m)))
                 .onMessage(SetPulsed.class, m -> resting(armPulse(state.pulsed(m.isPulsed()))))
                 .onMessage(SetAwaited.class, m -> resting(armPulse(state.awaited(m.isAwaited()))))
                 .onMessage(ProbeDue.class, m -> look(state.wanting(Optional.empty())))
                 .onMessage(PulseDue.class, m -> startPulse(state))
+                .onMessage(Offer.class, m -> consider(m.result(), state))
                 .onAnyMessage(m -> Behaviors.same())
                 .build();
     }
 
     private Behavior<Command> probing(ProberState state, long attempt) {
         return receive(state)
-                .onMessage(ProbeNow.class, m -> probing(state.wanting(m.replyTo()), attempt))
+                .onMessage(ProbeNow.class, m -> probing(demand(state, m), attempt))
                 .onMessage(SetPulsed.class, m -> onPulsedWhileProbing(state, m, attempt))
                 .onMessage(SetAwaited.class, m -> probing(state.awaited(m.isAwaited()), attempt))
+                .onMessage(Offer.class, this::keep)
                 .onMessage(ProbeOverdue.class, m -> onProbeOverdue(state, m, attempt))
                 .onMessage(ProbeEnded.class, m -> m.attempt() == attempt ? onProbeEnded(state, m) : Behaviors.same())
                 .onAnyMessage(m -> Behaviors.same())
@@ -145,10 +161,11 @@ public final class Prober {
 
     private Behavior<Command> pulsing(ProberState state, long attempt) {
         return receive(state)
-                .onMessage(ProbeNow.class, m -> pulsing(state.wanting(m.replyTo()), attempt))
+                .onMessage(ProbeNow.class, m -> pulsing(demand(state, m), attempt))
                 .onMessage(SetPulsed.class, m -> pulsing(state.pulsed(m.isPulsed()), attempt))
                 .onMessage(SetAwaited.class, m -> pulsing(state.awaited(m.isAwaited()), attempt))
                 .onMessage(ProbeDue.class, m -> pulsing(state.wanting(Optional.empty()), attempt))
+                .onMessage(Offer.class, this::keep)
                 .onMessage(PulseEnded.class, m -> m.attempt() == attempt ? onPulseEnded(state, m) : Behaviors.same())
                 .onAnyMessage(m -> Behaviors.same())
                 .build();
@@ -162,7 +179,41 @@ public final class Prober {
                 .onSignal(PostStop.class, s -> onEnd(state));
     }
 
+    // ---- results of other nodes
+
+    private Behavior<Command> keep(Offer offer) {
+        peers.offer(offer.result());
+        return Behaviors.same();
+    }
+
+    private Behavior<Command> rest(ProberState state) {
+        return peers.takeOffer().map(result -> consider(result, state)).orElseGet(() -> resting(state));
+    }
+
+    private Behavior<Command> consider(Observation result, ProberState state) {
+        return switch (peers.useOf(result, state, clock.instant())) {
+            case IGNORE -> resting(state);
+            case PROBE -> startProbe(state);
+            case ADOPT -> adopt(state.with(result));
+        };
+    }
+
+    /** The ping keeps the connection open, so that an emergency probe does not find it closed or dropped by a firewall. */
+    private Behavior<Command> adopt(ProberState state) {
+        sink.accept(state.observation());
+        return startPulse(peers.adopted(state) ? arm(state) : state);
+    }
+
     // ---- probes
+
+    private ProberState demand(ProberState state, ProbeNow request) {
+        peers.demanded(clock.instant());
+        return state.wanting(request.replyTo());
+    }
+
+    private boolean isUrgent(ProberState state) {
+        return state.isPulsed() || state.isAwaited() || peers.isInDemand(clock.instant());
+    }
 
     /**
      * A server that is pulsed or awaited, and fails, is asked for a sign of life first: that tells within the pulse's
@@ -177,7 +228,9 @@ public final class Prober {
         timers.cancelAll();
         long attempt = ++attempts;
         Instant began = clock.instant();
-        context.pipeToSelf(calls.probe(), (instance, failure) -> new ProbeEnded(attempt, began, instance, failure));
+        answerable = state.waiting().size();
+        context.pipeToSelf(
+                calls.probe(isUrgent(state)), (instance, failure) -> new ProbeEnded(attempt, began, instance, failure));
         timers.startSingleTimer(new ProbeOverdue(attempt), settings.probeTimeout());
         return probing(state.attempting(began), attempt);
     }
@@ -210,13 +263,13 @@ public final class Prober {
         Observation observation = instance != null
                 ? state.observation().seen(instance, ended.began(), now)
                 : state.observation().failed(GatewayCalls.failureOf(ended.failure()), ended.began(), now);
-        sink.accept(observation);
-        boolean again = state.isProbeWanted();
-        if (!again) {
-            state.waiting().forEach(replyTo -> replyTo.tell(observation));
+        if (!peers.probed(observation, state)) {
+            return rest(arm(state));
         }
-        ProberState next = state.with(observation);
-        return again ? look(next) : resting(arm(next.served()));
+        sink.accept(observation);
+        state.waiting().subList(0, answerable).forEach(replyTo -> replyTo.tell(observation));
+        ProberState next = state.with(observation).answered(answerable);
+        return state.isProbeWanted() ? look(next) : rest(arm(next.served()));
     }
 
     // ---- pulses
@@ -226,16 +279,20 @@ public final class Prober {
         long attempt = ++attempts;
         Instant began = clock.instant();
         context.pipeToSelf(
-                calls.ping(settings.pulseTimeout()), (done, failure) -> new PulseEnded(attempt, began, failure));
+                calls.ping(settings.pulseTimeout(), isUrgent(state)),
+                (done, failure) -> new PulseEnded(attempt, began, failure));
         return pulsing(state, attempt);
     }
 
     private Behavior<Command> onPulseEnded(ProberState state, PulseEnded ended) {
-        if (ended.failure() == null) {
-            return state.isFailing() || state.isProbeWanted() ? startProbe(state) : resting(armPulse(state));
+        sharing.pinged(state.observation().key(), ended.failure() == null);
+        // A replica gets more time to answer than a ping allows.
+        boolean isKeepAlive = !state.isPulsed() && !state.isAwaited() && !state.isFailing();
+        if (ended.failure() == null || isKeepAlive) {
+            return state.isFailing() || state.isProbeWanted() ? startProbe(state) : rest(armPulse(state));
         }
         if (!state.isProbeWanted() && !isEager(state)) {
-            return resting(armPulse(state));
+            return rest(armPulse(state));
         }
         Observation observation =
                 state.observation().failed(GatewayCalls.failureOf(ended.failure()), ended.began(), clock.instant());
@@ -247,7 +304,7 @@ public final class Prober {
     // ---- rhythm
 
     private ProberState arm(ProberState state) {
-        timers.startSingleTimer(ProbeDue.INSTANCE, settings.pollPeriod());
+        timers.startSingleTimer(ProbeDue.INSTANCE, peers.untilNextProbe(state));
         return armPulse(state);
     }
 
@@ -268,6 +325,7 @@ public final class Prober {
     }
 
     private Behavior<Command> onEnd(ProberState state) {
+        sharing.forget(state.observation().key());
         calls.close();
         state.waiting().forEach(replyTo -> replyTo.tell(state.observation()));
         return Behaviors.same();

@@ -43,6 +43,17 @@ record ProberState(
         return new ProberState(observation, isPulsed, isAwaited, true, failures, all);
     }
 
+    /** Without the oldest requests, which have been answered. */
+    ProberState answered(int count) {
+        return new ProberState(
+                observation,
+                isPulsed,
+                isAwaited,
+                isProbeWanted,
+                failures,
+                List.copyOf(waiting.subList(count, waiting.size())));
+    }
+
     ProberState served() {
         return new ProberState(observation, isPulsed, isAwaited, false, failures, List.of());
     }

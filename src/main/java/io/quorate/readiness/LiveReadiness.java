@@ -4,6 +4,7 @@ import io.quorate.api.v2.ReadinessDocument;
 import io.quorate.api.v2.ReadinessDocument.FleetReadiness;
 import io.quorate.api.v2.WhyDocument;
 import io.quorate.log.Leadership;
+import io.quorate.model.nodes.NodesReport;
 import io.quorate.operations.executor.PlanPreview;
 import io.quorate.operations.plan.Preview;
 import io.quorate.readmodel.ClusterView;
@@ -26,6 +27,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.function.Function;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 
 /**
  * Answers from the newest view. What is asked of the whole fleet may be an older answer, given again for twenty times as
@@ -40,6 +42,7 @@ public final class LiveReadiness implements ReadinessQueries {
     private final ReadModel readModel;
     private final Function<ClusterView, Outlooks.Rules> rules;
     private final Supplier<NamedFilters> filters;
+    private final Supplier<NodesReport> nodes;
     private final InstantSource clock;
     private Optional<Kept> kept = Optional.empty();
 
@@ -70,6 +73,16 @@ public final class LiveReadiness implements ReadinessQueries {
             Function<ClusterView, Outlooks.Rules> rules,
             Supplier<NamedFilters> filters,
             InstantSource clock) {
+        this(readModel, rules, filters, () -> NodesReport.NONE, clock);
+    }
+
+    public LiveReadiness(
+            ReadModel readModel,
+            Function<ClusterView, Outlooks.Rules> rules,
+            Supplier<NamedFilters> filters,
+            Supplier<NodesReport> nodes,
+            InstantSource clock) {
+        this.nodes = nodes;
         this.readModel = readModel;
         this.rules = rules;
         this.filters = filters;
@@ -77,8 +90,13 @@ public final class LiveReadiness implements ReadinessQueries {
     }
 
     @Override
+    public NodesReport nodes() {
+        return nodes.get();
+    }
+
+    @Override
     public Optional<ReadinessDocument> readiness(ClusterView cluster) {
-        Readiness readiness = Readiness.of(outlooks(cluster, clock.instant()));
+        Readiness readiness = Readiness.of(outlooks(cluster, nodes(), clock.instant()));
         return Optional.of(ReadinessDocument.of(readiness, outlook -> steps(outlook, cluster)));
     }
 
@@ -92,13 +110,20 @@ public final class LiveReadiness implements ReadinessQueries {
     @Override
     public Optional<WhyDocument> why(ClusterView cluster) {
         Instant now = clock.instant();
-        Outlooks outlooks = outlooks(cluster, now);
+        NodesReport report = nodes();
+        Outlooks outlooks = outlooks(cluster, report, now);
         List<Outlook> failures = outlooks.present();
         return Optional.of(WhyDocument.of(
-                Readiness.of(outlooks),
-                Remarks.of(cluster, failures, readModel.view(), now),
-                failures,
-                readModel.state().recoveries()));
+                        Readiness.of(outlooks),
+                        Stream.concat(
+                                        Remarks.of(cluster, failures, readModel.view(), now).stream(),
+                                        report.warnings().stream())
+                                .toList(),
+                        failures,
+                        readModel.state().recoveries())
+                .withVotes(report.tallies().stream()
+                        .filter(tally -> cluster.member(tally.server()).isPresent())
+                        .toList()));
     }
 
     @Override
@@ -118,13 +143,14 @@ public final class LiveReadiness implements ReadinessQueries {
     }
 
     private FleetReadiness ask(FleetView fleet, Instant now) {
+        NodesReport report = nodes();
         List<Readiness> clusters = fleet.clusters().stream()
-                .map(cluster -> Readiness.of(outlooks(cluster, now)))
+                .map(cluster -> Readiness.of(outlooks(cluster, report, now)))
                 .toList();
         return FleetReadiness.of(now, clusters, filters.get().idle(fleet));
     }
 
-    private Outlooks outlooks(ClusterView cluster, Instant now) {
+    private Outlooks outlooks(ClusterView cluster, NodesReport report, Instant now) {
         RecoveryHistory history = readModel.state().recoveries();
         return new Outlooks(
                 rules.apply(cluster),
@@ -138,7 +164,8 @@ public final class LiveReadiness implements ReadinessQueries {
                                 history.recoveries(),
                                 history.servers().byKey()),
                         leader(),
-                        now),
+                        now,
+                        report),
                 (topology, failed) -> GroupNeighbours.added(topology, failed, readModel.view()));
     }
 

@@ -71,11 +71,6 @@ final class ClusterMap {
         return below.containsKey(key);
     }
 
-    /** The servers others replicate from. */
-    Set<InstanceKey> sources() {
-        return Set.copyOf(below.keySet());
-    }
-
     private void link(InstanceKey key, InstanceKey source) {
         above.put(key, source);
         below.computeIfAbsent(source, s -> new LinkedHashSet<>()).add(key);

@@ -228,4 +228,8 @@ final class EmergencyCrew {
             }
         });
     }
+
+    boolean isIdle() {
+        return open.isEmpty();
+    }
 }

@@ -6,6 +6,7 @@ import io.quorate.probing.Fleet;
 import io.quorate.readmodel.ReadModel;
 import io.quorate.readmodel.ViewPublisher;
 import io.quorate.recovery.run.RecoveryServices;
+import io.quorate.supervision.peers.Agreement;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.function.Supplier;
@@ -19,6 +20,7 @@ import java.util.function.Supplier;
  * @param recovery what recoveries work with; its log, clock and executors serve the supervisors too
  * @param changelogRetention gives how long changes of diagnoses are kept ({@code UnseenInstanceForgetHours})
  * @param startedAt when this process began to probe: older observations are no evidence
+ * @param agreement collects the other nodes' votes on failures
  */
 public record Environment(
         ActorRef<Fleet.Command> fleet,
@@ -26,7 +28,8 @@ public record Environment(
         ReadModel readModel,
         RecoveryServices recovery,
         Supplier<Duration> changelogRetention,
-        Instant startedAt) {
+        Instant startedAt,
+        Agreement agreement) {
 
     /** The settings that hold for a cluster now. */
     ClusterPolicy policy(String clusterName) {

@@ -13,6 +13,7 @@ import io.quorate.model.Member;
 import io.quorate.model.RecoveryKind;
 import io.quorate.model.RecoveryRecord;
 import io.quorate.model.Topology;
+import io.quorate.model.nodes.Tally;
 import io.quorate.policy.ClusterPolicy;
 import io.quorate.probing.Fleet;
 import io.quorate.readmodel.BlockedRecovery;
@@ -26,6 +27,7 @@ import io.quorate.recovery.run.Ended;
 import io.quorate.recovery.run.actor.Recovery;
 import io.quorate.recovery.run.takeover.InheritedTakeover;
 import io.quorate.statemachine.RecoveryHistory;
+import io.quorate.supervision.peers.ClusterVotes;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.HashMap;
@@ -47,6 +49,7 @@ final class RecoveryDesk {
 
     private final ActorContext<Supervisor.Command> context;
     private final Environment environment;
+    private final ClusterVotes votes;
     private final ActorRef<Ended> onEnded;
     private final RecentRearrangement rearrangement = new RecentRearrangement();
     private final Map<String, Running> running = new HashMap<>();
@@ -60,9 +63,14 @@ final class RecoveryDesk {
     /** Since when a failure that is a matter of settings has left nothing to turn. */
     private final Map<InstanceKey, Instant> idleSince = new HashMap<>();
 
-    RecoveryDesk(ActorContext<Supervisor.Command> context, Environment environment, ActorRef<Ended> onEnded) {
+    RecoveryDesk(
+            ActorContext<Supervisor.Command> context,
+            Environment environment,
+            ClusterVotes votes,
+            ActorRef<Ended> onEnded) {
         this.context = context;
         this.environment = environment;
+        this.votes = votes;
         this.onEnded = onEnded;
     }
 
@@ -118,7 +126,10 @@ final class RecoveryDesk {
         if (wanted.isPresent() && awaitsProbes(key, topology, now)) {
             return;
         }
-        FailureSummary failure = summary(diagnosis, topology, "");
+        FailureSummary failure = votes.addTo(summary(diagnosis, topology, ""));
+        if (wanted.isPresent() && votes.isRequired(diagnosis) && !isAgreed(failure, wanted.get(), topology, now)) {
+            return;
+        }
         if (wanted.filter(kind -> isUnsettled(failure, kind, topology, now)).isPresent()) {
             return;
         }
@@ -134,6 +145,22 @@ final class RecoveryDesk {
                     Assignment.automatic(Assignment.newUid(now), failure, kind, surroundings(kind, key, topology)),
                     onEnded);
         }
+    }
+
+    /** A vote that stays open is announced as a detection without a recovery, so that the detection hooks alert an operator. */
+    private boolean isAgreed(FailureSummary failure, RecoveryKind kind, Topology topology, Instant now) {
+        Tally tally = votes.of(failure.key()).orElse(null);
+        if (tally == null) {
+            return false;
+        }
+        if (tally.isOverdue() || tally.verdict() == Tally.Verdict.REFUTED) {
+            note(failure, kind, tally.describe(), now);
+        }
+        if (tally.isOverdue()
+                && history().activeDetection(failure.key(), false, now).isEmpty()) {
+            begin(Assignment.automatic(Assignment.newUid(now), failure, Optional.empty(), topology), onEnded);
+        }
+        return tally.verdict() == Tally.Verdict.CONFIRMED;
     }
 
     private boolean awaitsProbes(InstanceKey failed, Topology topology, Instant now) {
@@ -236,6 +263,10 @@ final class RecoveryDesk {
                             Assignment.newUid(now), broken, surroundings(Optional.of(broken.kind()), key, topology)),
                     onEnded);
         }
+    }
+
+    boolean isIdle() {
+        return running.isEmpty() && stopped.isEmpty();
     }
 
     /** A recovery has stopped. */

@@ -9,9 +9,11 @@ import java.net.URLEncoder;
 import java.nio.charset.StandardCharsets;
 import java.util.Collections;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Consumer;
 
 /**
  * Who supervises whom: keeps the last observation of each watched server, places it in its replication cluster, and
@@ -25,8 +27,13 @@ final class Seats {
     private final ClusterMap clusters = new ClusterMap();
     private final Map<InstanceKey, Observation> observations = new HashMap<>();
     private final Map<String, ActorRef<Supervisor.Command>> supervisors = new HashMap<>();
+
+    /** Empty clusters whose supervisor has been given no work since it was asked whether it is idle. */
+    private final Set<String> retiring = new HashSet<>();
+
+    private long started;
     private final Map<InstanceKey, String> heldBy = new HashMap<>();
-    private Set<InstanceKey> pulsed = Set.of();
+    private final Set<InstanceKey> pulsed = new HashSet<>();
 
     Seats(ActorContext<?> context, Supervisors.SupervisorFactory factory, ActorRef<Fleet.Command> fleet) {
         this.context = context;
@@ -79,7 +86,8 @@ final class Seats {
         moved.stream().filter(other -> !other.equals(key)).forEach(this::send);
         send(key, replyTo);
         former.ifPresent(this::removeIfOnlyNamed);
-        updatePulses();
+        former.ifPresent(this::updatePulse);
+        observation.above().ifPresent(this::updatePulse);
     }
 
     /** The server is not watched any more. It keeps its place while others replicate from it. */
@@ -94,7 +102,25 @@ final class Seats {
         }
         moved.forEach(this::send);
         former.ifPresent(this::removeIfOnlyNamed);
-        updatePulses();
+        former.ifPresent(this::updatePulse);
+    }
+
+    /** @param onIdle called on any thread for each empty cluster that has no work left; must lead to {@link #retire} */
+    void findIdle(Consumer<String> onIdle) {
+        Set<String> occupied = new HashSet<>(heldBy.values());
+        supervisors.forEach((name, supervisor) -> {
+            if (!occupied.contains(name)) {
+                retiring.add(name);
+                supervisor.tell(new Supervisor.IfIdle(() -> onIdle.accept(name)));
+            }
+        });
+    }
+
+    /** Stops the supervisor, unless it has received a server in the meantime. */
+    void retire(String name) {
+        if (retiring.remove(name)) {
+            Optional.ofNullable(supervisors.remove(name)).ifPresent(context::stop);
+        }
     }
 
     /** A server that nobody has looked at had its place only because others replicated from it. */
@@ -125,16 +151,18 @@ final class Seats {
     }
 
     private ActorRef<Supervisor.Command> supervisorOf(String name) {
+        retiring.remove(name);
         return supervisors.computeIfAbsent(
                 name,
-                n -> context.spawn(factory.create(n), "supervisor-" + URLEncoder.encode(n, StandardCharsets.UTF_8)));
+                n -> context.spawn(
+                        factory.create(n),
+                        "supervisor-" + URLEncoder.encode(n, StandardCharsets.UTF_8) + "-" + ++started));
     }
 
-    private void updatePulses() {
-        Set<InstanceKey> sources = clusters.sources();
-        if (!sources.equals(pulsed)) {
-            pulsed = sources;
-            fleet.tell(new Fleet.Pulse(sources));
+    private void updatePulse(InstanceKey key) {
+        boolean isSource = clusters.isSource(key);
+        if (isSource ? pulsed.add(key) : pulsed.remove(key)) {
+            fleet.tell(new Fleet.Pulse(key, isSource));
         }
     }
 }

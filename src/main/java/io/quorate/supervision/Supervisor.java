@@ -24,6 +24,7 @@ import io.quorate.model.WriteTrial;
 import io.quorate.probing.Fleet;
 import io.quorate.recovery.run.Ended;
 import io.quorate.statemachine.ClusterState;
+import io.quorate.supervision.peers.ClusterVotes;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Comparator;
@@ -72,6 +73,9 @@ public final class Supervisor extends AbstractBehavior<Supervisor.Command> {
     /** This node leads now, and an earlier leader's recovery was broken off. */
     record TakeOver(RecoveryRecord broken) implements Command {}
 
+    /** Runs the action if the cluster is empty and no recovery, reconnect or command is pending. */
+    record IfIdle(Runnable action) implements Command {}
+
     record RecoveryStopped(String uid) implements Command {}
 
     private record RecoveryEnded(Ended ended) implements Command {}
@@ -103,10 +107,12 @@ public final class Supervisor extends AbstractBehavior<Supervisor.Command> {
     private final TimerScheduler<Command> timers;
     private final EmergencyCrew crew;
     private final RecoveryDesk desk;
+    private final ClusterVotes votes;
     private final Map<InstanceKey, Observation> observations = new TreeMap<>();
     private AnalysisMemory memory;
     private AnalysisChangelog changelog = AnalysisChangelog.EMPTY;
     private Topology topology;
+    private Instant commandsPendingUntil = Instant.MIN;
 
     private Supervisor(
             ActorContext<Command> context, TimerScheduler<Command> timers, String name, Environment environment) {
@@ -119,7 +125,8 @@ public final class Supervisor extends AbstractBehavior<Supervisor.Command> {
         ActorRef<Command> self = context.getSelf();
         this.crew = new EmergencyCrew(environment, reconnect -> self.tell(new Reconnected(reconnect)));
         ActorRef<Ended> ended = context.messageAdapter(Ended.class, RecoveryEnded::new);
-        this.desk = new RecoveryDesk(context, environment, ended);
+        this.votes = new ClusterVotes(environment.agreement(), () -> self.tell(Review.INSTANCE));
+        this.desk = new RecoveryDesk(context, environment, votes, ended);
         timers.startTimerWithFixedDelay(LookAgain.INSTANCE, LOOK_AGAIN);
         timers.startTimerWithFixedDelay(TidyUp.INSTANCE, TIDY_UP);
     }
@@ -146,6 +153,7 @@ public final class Supervisor extends AbstractBehavior<Supervisor.Command> {
                 .onMessage(TidyUp.class, m -> onTidyUp())
                 .onMessage(Recover.class, m -> recover(m, now().plus(OBSTACLE_PATIENCE)))
                 .onMessage(RecoverAgain.class, m -> recover(m.command(), m.until()))
+                .onMessage(IfIdle.class, this::onIfIdle)
                 .onMessage(TakeOver.class, this::onTakeOver)
                 .onMessage(RecoveryEnded.class, this::onRecoveryEnded)
                 .onMessage(RecoveryStopped.class, this::onRecoveryStopped)
@@ -193,6 +201,13 @@ public final class Supervisor extends AbstractBehavior<Supervisor.Command> {
         return this;
     }
 
+    private Behavior<Command> onIfIdle(IfIdle question) {
+        if (observations.isEmpty() && desk.isIdle() && crew.isIdle() && now().isAfter(commandsPendingUntil)) {
+            question.action().run();
+        }
+        return this;
+    }
+
     private Behavior<Command> onTidyUp() {
         changelog = changelog.expire(topology, environment.changelogRetention().get(), now());
         return this;
@@ -208,6 +223,7 @@ public final class Supervisor extends AbstractBehavior<Supervisor.Command> {
                 state.annotationsIn(name));
         if (observations.isEmpty()) {
             environment.views().withdraw(name);
+            votes.update(topology, List.of());
             memory = AnalysisMemory.startingAt(environment.startedAt());
             return;
         }
@@ -222,6 +238,7 @@ public final class Supervisor extends AbstractBehavior<Supervisor.Command> {
         Instant now = now();
         List<Diagnosis> diagnoses =
                 Analyzer.analyze(topology, environment.policy(name).analysis(), memory, now);
+        votes.update(topology, diagnoses);
         changelog = changelog.after(topology, diagnoses, now);
         Map<InstanceKey, String> objections = desk.objections();
         environment.views().publish(topology, diagnoses, changelog, objections);
@@ -256,6 +273,7 @@ public final class Supervisor extends AbstractBehavior<Supervisor.Command> {
                 failed.get(), topology, environment.policy(name).analysis(), memory, now);
         desk.command(diagnosis, topology, recover, now).ifPresent(obstacle -> {
             if (now.isBefore(until)) {
+                commandsPendingUntil = now.plus(OBSTACLE_PATIENCE);
                 timers.startSingleTimer(recover, new RecoverAgain(recover, until), SOON);
             } else {
                 recover.replyTo()

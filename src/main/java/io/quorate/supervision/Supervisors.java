@@ -69,6 +69,8 @@ public final class Supervisors extends AbstractBehavior<Supervisors.Command> {
         INSTANCE
     }
 
+    private record Idle(String cluster) implements Command {}
+
     private record SeeToInheritance(long epoch) implements Command {}
 
     private record Looked(Observation observation, ActorRef<Observation> replyTo) implements Command {}
@@ -186,6 +188,7 @@ public final class Supervisors extends AbstractBehavior<Supervisors.Command> {
                 .onMessage(StateApplied.class, applied -> onStateApplied())
                 .onMessage(ProposalEnded.class, this::onProposalEnded)
                 .onMessage(TidyUp.class, m -> onTidyUp())
+                .onMessage(Idle.class, this::onIdle)
                 .onMessage(Leads.class, this::onLeads)
                 .onMessage(SeeToInheritance.class, this::onSeeToInheritance)
                 .build();
@@ -352,7 +355,14 @@ public final class Supervisors extends AbstractBehavior<Supervisors.Command> {
         }
     }
 
+    private Behavior<Command> onIdle(Idle idle) {
+        seats.retire(idle.cluster());
+        return this;
+    }
+
     private Behavior<Command> onTidyUp() {
+        ActorRef<Command> self = getContext().getSelf();
+        seats.findIdle(cluster -> self.tell(new Idle(cluster)));
         if (!log.leadership().isLeader()) {
             return this;
         }

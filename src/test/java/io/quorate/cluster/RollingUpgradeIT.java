@@ -2,6 +2,8 @@ package io.quorate.cluster;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.quorate.sandbox.ServerDistribution;
+import io.quorate.sandbox.TestServers;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
@@ -120,6 +122,28 @@ class RollingUpgradeIT {
             assertThat(writes.send(node, "DELETE", "/hraftd/key/large0", "", "").status())
                     .isEqualTo(200);
             writes.snapshot(node);
+        }
+    }
+
+    @Test
+    void aLeaderThatWantsVotesFailsOverAmongNodesThatCannotVote() throws IOException {
+        try (MonitoredCluster cluster = new MonitoredCluster(
+                TestServers.topology(ServerDistribution.MYSQL_8_0), "quorate-multi-dc.conf.json", options())) {
+            cluster.start(node -> {
+                if (node.number() == 0) {
+                    startCurrent(node);
+                } else {
+                    startPrevious(node);
+                }
+            });
+            assertThat(cluster.get(0, "nodes").path("warnings")).hasSize(2);
+
+            cluster.servers().primary().kill();
+
+            assertThat(cluster.awaitRecovery(
+                            cluster.servers().primary(),
+                            cluster.servers().replicas().get(0)))
+                    .anyMatch(step -> step.contains("1 of 3 nodes"));
         }
     }
 

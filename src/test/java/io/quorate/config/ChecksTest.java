@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.settings.DiscoveryKeys;
 import java.nio.file.Path;
+import java.util.Optional;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -25,6 +26,9 @@ class ChecksTest {
             BackendDB                                  | {`BackendDB`: `testdb`}
             DelayMasterPromotionIfSQLThreadNotUpToDate | {`FailMasterPromotionIfSQLThreadNotUpToDate`: true, `DelayMasterPromotionIfSQLThreadNotUpToDate`: true}
             FailMasterPromotionOnLagMinutes            | {`FailMasterPromotionOnLagMinutes`: 1}
+            ProbeDataCenterFallback                    | {`ProbeDataCenterFallback`: {`east`: `west, east`}}
+            ProbeDataCenterFallback                    | {`ProbeDataCenterFallback`: {`east`: ``}}
+            FailureAgreementCodes                      | {`FailureAgreementCodes`: [`UnreachableMaster`]}
             RaftDataDir                                | {`RaftEnabled`: true}
             RaftBind                                   | {`RaftEnabled`: true, `RaftDataDir`: `/d`, `RaftBind`: ``}
             RaftBind                                   | {`RaftBind`: `a:b:70000`}
@@ -84,6 +88,15 @@ class ChecksTest {
                     assertThat(error.message()).contains(key);
                     assertThat(error.place()).isPresent();
                 });
+    }
+
+    @ParameterizedTest
+    @CsvSource({"FailureAgreement, quorum", "ProbeAssignment, shared"})
+    void aSettingForRaftIsRefusedOnASharedBackendButNotOnASingleNode(String key, String value) {
+        String start = "{\"" + key + "\": \"" + value + "\", \"LogMode\": ";
+        assertThat(files.loadText(start + "\"shared\"}").errors())
+                .anyMatch(error -> error.key().equals(Optional.of(key)));
+        assertThat(files.loadText(start + "\"single\"}").errors()).isEmpty();
     }
 
     @Test

@@ -66,7 +66,7 @@ class FleetTest {
         ActorRef<Fleet.Command> fleet =
                 KIT.spawn(Fleet.create(gateways, this::take, QUICK, Runnable::run, InstantSource.system()));
         fleet.tell(new Fleet.Watch(Set.of(DB1)));
-        fleet.tell(new Fleet.Pulse(Set.of(DB1)));
+        fleet.tell(new Fleet.Pulse(DB1, true));
         await(() -> !lines.isEmpty() && lines.get(0).pings.get() > 0);
         isBroken.set(true);
         await(() -> lines.size() == 2 && lines.get(1).pings.get() > 0);

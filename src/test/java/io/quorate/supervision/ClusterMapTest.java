@@ -26,7 +26,8 @@ class ClusterMapTest {
         map.place(key("b"), Optional.of(key("a")));
         assertThat(map.clusterOf(key("b"))).contains("a:3306");
         assertThat(map.clusterOf(key("a"))).contains("a:3306");
-        assertThat(map.sources()).containsExactly(key("a"));
+        assertThat(map.isSource(key("a"))).isTrue();
+        assertThat(map.isSource(key("b"))).isFalse();
     }
 
     @Test

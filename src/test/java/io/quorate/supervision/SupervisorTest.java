@@ -12,11 +12,14 @@ import io.quorate.hooks.HookResult;
 import io.quorate.log.Leadership;
 import io.quorate.model.ClusterFilter;
 import io.quorate.model.DetectionRecord;
+import io.quorate.model.InstanceKey;
 import io.quorate.model.Observation;
 import io.quorate.model.RecoveryKind;
 import io.quorate.model.RecoveryRecord;
 import io.quorate.model.Topologies;
 import io.quorate.model.Topology;
+import io.quorate.model.nodes.Tally;
+import io.quorate.model.nodes.Vote;
 import io.quorate.operations.plan.OperationPolicy;
 import io.quorate.operations.plan.ReplicaRanking;
 import io.quorate.operations.plan.SemiSyncRule;
@@ -33,16 +36,21 @@ import io.quorate.recovery.run.Ended;
 import io.quorate.recovery.run.RecoveryServices;
 import io.quorate.recovery.run.WorkInProgress;
 import io.quorate.statemachine.RecoveryChange;
+import io.quorate.supervision.peers.Agreement;
+import io.quorate.supervision.peers.PeerSettings;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicReference;
+import java.util.stream.Stream;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.Test;
@@ -74,6 +82,7 @@ class SupervisorTest {
     private final CountDownLatch lesserIsBegun = new CountDownLatch(1);
     private final CountDownLatch testIsOver = new CountDownLatch(1);
 
+    private Agreement agreement = Agreement.NONE;
     private volatile boolean announcesSlowly;
     private volatile boolean endsInDoubt;
     private volatile boolean enforcesExactSemiSync;
@@ -165,7 +174,8 @@ class SupervisorTest {
                         readModel,
                         with,
                         () -> Duration.ofDays(1),
-                        clock.instant().minusSeconds(600))));
+                        clock.instant().minusSeconds(600),
+                        agreement)));
     }
 
     @Test
@@ -187,6 +197,67 @@ class SupervisorTest {
                 .isInstanceOfSatisfying(
                         Ended.Completed.class,
                         done -> assertThat(done.result().successor()).contains(Topologies.key("db3")));
+    }
+
+    @Test
+    void anEmptyClusterIsIdleOnlyAfterItsRecoveryHasEnded() throws InterruptedException {
+        announcesSlowly = true;
+        Topology topology = Topologies.parse("db1 primary refused failing=10s\n+ db2 io-error", clock.instant());
+        ActorRef<Supervisor.Command> supervisor = supervisor(topology);
+        topology.members().forEach(m -> supervisor.tell(new Supervisor.Seen(m.observation(), Optional.empty())));
+        isBeingAnnounced.await();
+        topology.members().forEach(m -> supervisor.tell(new Supervisor.Left(m.key())));
+        TestProbe<String> idle = KIT.createTestProbe();
+        supervisor.tell(new Supervisor.IfIdle(() -> idle.getRef().tell("early")));
+        testIsOver.countDown();
+
+        String first = idle.awaitAssert(() -> {
+            supervisor.tell(new Supervisor.IfIdle(() -> idle.getRef().tell("late")));
+            return idle.receiveMessage(Duration.ofMillis(100));
+        });
+        assertThat(first).isEqualTo("late");
+    }
+
+    /** The leader votes FAILED, one node REACHED, and the third as given. */
+    private record FixedVotes(AtomicReference<Vote.State> third) implements Agreement {
+        @Override
+        public Set<String> votedCodes() {
+            return PeerSettings.votableCodes();
+        }
+
+        @Override
+        public Optional<Tally> poll(Observation failing, Runnable onChange) {
+            Vote.State last = Objects.requireNonNull(third.get());
+            List<Vote> votes = Stream.of(Vote.State.FAILED, Vote.State.REACHED, last)
+                    .map(state -> new Vote("n", Optional.empty(), true, state, ""))
+                    .toList();
+            return Optional.of(new Tally(failing.key(), Instant.EPOCH, votes, last == Vote.State.UNKNOWN));
+        }
+
+        @Override
+        public void close(InstanceKey server) {}
+    }
+
+    @Test
+    void anOverdueVoteIsAnnouncedAndOnlyAConfirmedOneStartsTheRecovery() {
+        AtomicReference<Vote.State> third = new AtomicReference<>(Vote.State.UNKNOWN);
+        agreement = new FixedVotes(third);
+        testIsOver.countDown();
+        Topology topology =
+                Topologies.parse("db1 primary\n+ db2 refused failing=10s\n  + db3 io-error", clock.instant());
+        ActorRef<Supervisor.Command> supervisor = supervisor(topology);
+        topology.members().forEach(m -> supervisor.tell(new Supervisor.Seen(m.observation(), Optional.empty())));
+
+        DetectionRecord detection = fleet.awaitAssert(() -> log.state().recoveries().detections().stream()
+                .filter(d -> d.failure().key().equals(Topologies.key("db2")))
+                .findFirst()
+                .orElseThrow());
+        assertThat(detection.isActionable()).isFalse();
+        assertThat(log.state().recoveries().recoveries()).isEmpty();
+
+        third.set(Vote.State.FAILED);
+        fleet.awaitAssert(
+                () -> assertThat(log.state().recoveries().recoveries()).hasSize(1));
     }
 
     @Test

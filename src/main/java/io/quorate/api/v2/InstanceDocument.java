@@ -58,14 +58,18 @@ public record InstanceDocument(
             @Says("Null if never probed.") Optional<Boolean> isReachable,
             @Says("Why the latest attempt failed.") Optional<String> failure,
             Optional<Instant> failingSince,
-            @Says("When the last successful probe began.") Optional<Instant> lastSeen) {
+            @Says("When the last successful probe began.") Optional<Instant> lastSeen,
+
+            @Says("The node that made the probe; null for the answering node.")
+            Optional<String> probedBy) {
 
         static Reach of(Observation observation) {
             return new Reach(
                     observation.lastChecked().map(at -> observation.isLastCheckValid()),
                     observation.failure().map(failure -> failure.message()),
                     observation.failingSince(),
-                    observation.lastSeen());
+                    observation.lastSeen(),
+                    observation.observer());
         }
     }
 

@@ -2,6 +2,7 @@ package io.quorate.api.v2;
 
 import io.quorate.api.v2.RecoveryDocument.StepDocument;
 import io.quorate.model.RecoveryRecord;
+import io.quorate.model.nodes.Tally;
 import io.quorate.recovery.plan.outlook.Outlook;
 import io.quorate.recovery.plan.outlook.Readiness;
 import io.quorate.statemachine.RecoveryHistory;
@@ -26,7 +27,22 @@ public record WhyDocument(
 
         @Says("Null if none is recorded.") Optional<RecoveryDocument> lastRecovery,
 
-        @Says("The recovery's steps, oldest first.") List<StepDocument> steps) {
+        @Says("The recovery's steps, oldest first.") List<StepDocument> steps,
+
+        @Says("The nodes' votes on the cluster's unreachable sources.")
+        List<VotesDocument.TallyDocument> votes) {
+
+    public WhyDocument withVotes(List<Tally> tallies) {
+        return new WhyDocument(
+                cluster,
+                alias,
+                remarks,
+                failures,
+                primary,
+                lastRecovery,
+                steps,
+                tallies.stream().map(VotesDocument.TallyDocument::of).toList());
+    }
 
     /** @param present what is wrong now */
     public static WhyDocument of(
@@ -47,7 +63,8 @@ public record WhyDocument(
                 last.map(r -> history.stepsOf(r.uid()).stream()
                                 .map(step -> StepDocument.of(r.startedAt(), step))
                                 .toList())
-                        .orElse(List.of()));
+                        .orElse(List.of()),
+                List.of());
     }
 
     /** Under its present name or an earlier one: one of the replicas that a failure left is the head now. */

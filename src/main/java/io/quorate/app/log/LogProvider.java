@@ -2,6 +2,8 @@ package io.quorate.app.log;
 
 import akka.actor.typed.javadsl.ActorContext;
 import io.quorate.log.ReplicatedLog;
+import io.quorate.log.peer.NoPeers;
+import io.quorate.log.peer.PeerChannel;
 import io.quorate.service.port.LocalMember;
 import java.util.Optional;
 import java.util.concurrent.CompletionStage;
@@ -35,4 +37,9 @@ public interface LogProvider {
 
     /** Lets another node lead, if there is one; never fails, and ends soon. */
     CompletionStage<Void> handOver();
+
+    /** Starts the channel to the other nodes; to be called once, by the guardian. */
+    default PeerChannel peers(ActorContext<?> guardian) {
+        return new NoPeers(node());
+    }
 }

@@ -15,6 +15,8 @@ import io.quorate.log.LeasedLog;
 import io.quorate.log.RaftLog;
 import io.quorate.log.ReplicatedLog;
 import io.quorate.log.StoreQuota;
+import io.quorate.log.peer.PeerChannel;
+import io.quorate.log.peer.RaftPeerChannel;
 import io.quorate.raft.actor.RaftNode;
 import io.quorate.raft.actor.RaftNodeSettings;
 import io.quorate.service.port.LocalMember;
@@ -136,5 +138,10 @@ public final class RaftLogProvider implements LogProvider {
                 .toCompletableFuture()
                 .orTimeout(HAND_OVER.toMillis(), TimeUnit.MILLISECONDS)
                 .handle((leader, failure) -> null);
+    }
+
+    @Override
+    public PeerChannel peers(ActorContext<?> guardian) {
+        return new RaftPeerChannel(guardian, log::status);
     }
 }

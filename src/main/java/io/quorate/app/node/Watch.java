@@ -12,7 +12,6 @@ import io.quorate.config.CredentialSets;
 import io.quorate.config.LiveConfiguration;
 import io.quorate.config.mapping.ToHooks;
 import io.quorate.config.mapping.ToMysql;
-import io.quorate.config.mapping.ToProbing;
 import io.quorate.config.mapping.ToSupervision;
 import io.quorate.discovery.ClusterRecognition;
 import io.quorate.hooks.HookPoint;
@@ -105,6 +104,8 @@ final class Watch {
     private final SetPolicies policies;
     private final JdbcServerGateways gateways;
     private final HostNames hostNames;
+    private final Audit audit;
+    private final PeerWiring wiring;
     private final PrimaryPublisher publishing;
     private volatile @Nullable ActorRef<Supervisors.Command> supervisors;
     private volatile @Nullable OperatorOperations operator;
@@ -141,6 +142,8 @@ final class Watch {
                 () -> log.state().notes().unresolved(),
                 clock);
         this.hostNames = new ResolvedNames(gateways.resolver(), executor("quorate.probe-io"));
+        this.audit = NodeAudit.of(configuration, log, readModel, clock, executor("quorate.hook-io"));
+        this.wiring = new PeerWiring(context, live, keeper, audit, clock);
         this.publishing = PrimaryPublisher.start(configuration, log, readModel, hostNames, clock);
     }
 
@@ -163,7 +166,7 @@ final class Watch {
                 "Retry of pending replicas failed",
                 new PendingReplicas(surroundings)::retry);
         TopologyRecording.start(configuration, context.getSystem(), log, readModel, clock);
-        Audit audit = NodeAudit.of(configuration, log, readModel, clock, executor("quorate.hook-io"));
+
         Reload asked = new Reload(live, audit, executor("quorate.operation-io"));
         reload = asked;
         return new Ports(
@@ -256,21 +259,16 @@ final class Watch {
         LastKnownTopology lastKnown = new LastKnownTopology(log, gateways::remember, gateways::restore);
         log.onApplied(lastKnown::onApplied);
         lastKnown.onApplied(log.state());
-        ActorRef<Fleet.Command> fleet = context.spawn(
-                Fleet.create(
-                        gateways,
-                        seen -> forward(lastKnown.observe(seen)),
-                        ToProbing.settings(configuration),
-                        executor("quorate.probe-io"),
-                        clock),
-                "fleet");
+        ActorRef<Fleet.Command> fleet =
+                wiring.startFleet(gateways, seen -> forward(lastKnown.observe(seen)), configuration);
         Environment environment = new Environment(
                 fleet,
                 readModel,
                 readModel,
                 surroundings,
                 live.part(c -> c.duration(DiscoveryKeys.UNSEEN_INSTANCE_FORGET_HOURS)),
-                clock.instant());
+                clock.instant(),
+                wiring.peers().agreement());
         ActorRef<Supervisors.Command> started = context.spawn(
                 Supervisors.create(
                         log,
@@ -336,6 +334,7 @@ final class Watch {
                                     .isEmpty());
                 },
                 filters,
+                wiring.peers()::report,
                 clock);
     }
 
@@ -359,18 +358,21 @@ final class Watch {
                 executor("quorate.operation-io"),
                 executor("quorate.hook-io"),
                 work,
-                clock);
+                clock,
+                wiring.peers()::refutation);
     }
 
     /** The fleet is started first, but has nobody to look at before the supervisors tell it to. */
     private void forward(Observation observation) {
-        samples.add(new ProbeSample(
-                observation.lastChecked().orElseGet(clock::instant),
-                observation.key(),
-                observation.latency(),
-                observation.latency(),
-                Duration.ZERO,
-                observation.failure().map(ProbeFailure::message)));
+        if (observation.observer().isEmpty()) {
+            samples.add(new ProbeSample(
+                    observation.lastChecked().orElseGet(clock::instant),
+                    observation.key(),
+                    observation.latency(),
+                    observation.latency(),
+                    Duration.ZERO,
+                    observation.failure().map(ProbeFailure::message)));
+        }
         ActorRef<Supervisors.Command> target = supervisors;
         if (target != null) {
             target.tell(new Supervisors.Observed(observation));

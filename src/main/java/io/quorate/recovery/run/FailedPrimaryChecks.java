@@ -47,6 +47,10 @@ final class FailedPrimaryChecks {
         if (reconnected.isPresent() && !assignment.isDespiteLife()) {
             return ifSameServer(reconnected.get() + " is connected to " + failed + " again");
         }
+        Optional<String> refutation = place.with().refutation().apply(assignment.failure());
+        if (refutation.isPresent() && !assignment.isForced() && !assignment.isDespiteLife()) {
+            return ifSameServer(refutation.get());
+        }
         return answers()
                 .thenCompose(answers -> answers
                         ? ifSameServer(failed + " answers again")

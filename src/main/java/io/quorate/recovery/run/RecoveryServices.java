@@ -5,11 +5,14 @@ import io.quorate.hooks.HookPoint;
 import io.quorate.hooks.HookResult;
 import io.quorate.hooks.HookValues;
 import io.quorate.log.ReplicatedLog;
+import io.quorate.model.FailureSummary;
 import io.quorate.mysql.ServerGateways;
 import io.quorate.policy.Policies;
 import java.time.InstantSource;
+import java.util.Optional;
 import java.util.concurrent.Executor;
 import java.util.function.Consumer;
+import java.util.function.Function;
 
 /**
  * What every recovery of this node works with.
@@ -20,6 +23,7 @@ import java.util.function.Consumer;
  * @param operationIo runs blocking calls to servers
  * @param hookIo runs hooks
  * @param work told of each recovery
+ * @param refutation gives the nodes' votes if they now refute the failure
  */
 public record RecoveryServices(
         String node,
@@ -31,7 +35,34 @@ public record RecoveryServices(
         Executor operationIo,
         Executor hookIo,
         WorkInProgress work,
-        InstantSource clock) {
+        InstantSource clock,
+        Function<FailureSummary, Optional<String>> refutation) {
+
+    /** Without votes. */
+    public RecoveryServices(
+            String node,
+            ReplicatedLog log,
+            ServerGateways gateways,
+            Hooks hooks,
+            Policies policies,
+            String keyValuePrefix,
+            Executor operationIo,
+            Executor hookIo,
+            WorkInProgress work,
+            InstantSource clock) {
+        this(
+                node,
+                log,
+                gateways,
+                hooks,
+                policies,
+                keyValuePrefix,
+                operationIo,
+                hookIo,
+                work,
+                clock,
+                failure -> Optional.empty());
+    }
 
     /**
      * Runs the hooks of a point, told a {@link io.quorate.hooks.RoleSwap} at {@link HookPoint#POST_TAKE_PRIMARY} and a

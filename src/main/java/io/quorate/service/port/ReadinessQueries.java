@@ -3,6 +3,7 @@ package io.quorate.service.port;
 import io.quorate.api.v2.ReadinessDocument;
 import io.quorate.api.v2.ReadinessDocument.FleetReadiness;
 import io.quorate.api.v2.WhyDocument;
+import io.quorate.model.nodes.NodesReport;
 import io.quorate.readmodel.ClusterView;
 import io.quorate.readmodel.FleetView;
 import java.time.Instant;
@@ -41,4 +42,9 @@ public interface ReadinessQueries {
 
     /** All clusters in a few words each, and filters that find nothing. */
     FleetReadiness readiness(FleetView fleet);
+
+    /** The status of the nodes, and their votes on failures. */
+    default NodesReport nodes() {
+        return NodesReport.NONE;
+    }
 }

@@ -55,6 +55,7 @@ public final class Incident {
     HookSettings hooks = HookSettings.none();
     public String clusterDomain = "";
     String alias = "orders";
+    volatile Optional<String> refutation = Optional.empty();
     private final ActorTestKit kit;
     private final ExecutorService blocking;
     private final Topology topology;
@@ -150,7 +151,8 @@ public final class Incident {
                 blocking,
                 blocking,
                 work,
-                InstantSource.system());
+                InstantSource.system(),
+                failure -> refutation);
     }
 
     /** Hooks that stand in one set only: whoever does not ask for that has none. */

@@ -2,8 +2,10 @@ package io.quorate.http.v2.resources;
 
 import static io.quorate.api.v2.ProblemCode.UNKNOWN_CLUSTER;
 
+import io.quorate.api.v2.NodesDocument;
 import io.quorate.api.v2.ReadinessDocument;
 import io.quorate.api.v2.ReadinessDocument.FleetReadiness;
+import io.quorate.api.v2.VotesDocument;
 import io.quorate.api.v2.WhyDocument;
 import io.quorate.http.v2.Call;
 import io.quorate.http.v2.Endpoint;
@@ -40,7 +42,15 @@ final class ReadinessResource {
                 Endpoint.get("clusters/:cluster/why", "Why a cluster is, or is not, being recovered")
                         .answers(WhyDocument.class)
                         .mayFail(UNKNOWN_CLUSTER)
-                        .by(call -> of(call, ReadinessQueries::why)));
+                        .by(call -> of(call, ReadinessQueries::why)),
+                Endpoint.get("nodes", "The status and probe share of each node")
+                        .answers(NodesDocument.class)
+                        .by(call -> Reply.of(
+                                NodesDocument.of(ports.recovery().foresight().nodes()))),
+                Endpoint.get("votes", "The nodes' votes on unreachable sources")
+                        .answers(VotesDocument.class)
+                        .by(call -> Reply.of(
+                                VotesDocument.of(ports.recovery().foresight().nodes()))));
     }
 
     private Reply of(Call call, BiFunction<ReadinessQueries, ClusterView, Optional<?>> question) {

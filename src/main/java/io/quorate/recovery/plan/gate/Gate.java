@@ -47,6 +47,10 @@ public enum Gate {
             "The block period keeps a recurring fault from causing one failover after another. Review the"
                     + " last recovery, then acknowledge it."),
     LEADER("Is there a Raft leader?", "Only the leader runs recoveries, and it needs a majority of the nodes."),
+    AGREEMENT(
+            "Do enough nodes see the failure?",
+            "With quorum agreement, a majority of all voting nodes must fail to reach the server. A node that is"
+                    + " down has no vote. Manual recoveries need none."),
     SUCCESSOR(
             "Is there an eligible successor?",
             "Each replica is checked against the promotion rules, the data center and region constraints,"

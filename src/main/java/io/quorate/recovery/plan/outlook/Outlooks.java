@@ -15,6 +15,7 @@ import io.quorate.model.Privileges;
 import io.quorate.model.ProbeFailure;
 import io.quorate.model.RecoveryKind;
 import io.quorate.model.Topology;
+import io.quorate.model.nodes.NodesReport;
 import io.quorate.recovery.plan.CandidateVerdict;
 import io.quorate.recovery.plan.PrimaryFailure;
 import io.quorate.recovery.plan.ProbeSkew;
@@ -83,7 +84,20 @@ public final class Outlooks {
             List<Diagnosis> diagnoses,
             RecoveryGate.Facts facts,
             Optional<String> leader,
-            Instant now) {
+            Instant now,
+            NodesReport nodes) {
+
+        /** Without votes. */
+        public Scene(
+                Topology topology,
+                String alias,
+                String domain,
+                List<Diagnosis> diagnoses,
+                RecoveryGate.Facts facts,
+                Optional<String> leader,
+                Instant now) {
+            this(topology, alias, domain, diagnoses, facts, leader, now, NodesReport.NONE);
+        }
 
         public Scene {
             diagnoses = List.copyOf(diagnoses);
@@ -142,6 +156,10 @@ public final class Outlooks {
         checks.add(host(diagnosis));
         checks.addAll(gates(diagnosis, topology));
         checks.add(repair(diagnosis).isPresent() ? leader() : Check.notReached(Gate.LEADER, NOTHING_TO_DO));
+        checks.add(
+                repair(diagnosis).isPresent()
+                        ? AgreementCheck.of(diagnosis, isSupposed, scene.nodes())
+                        : Check.notReached(Gate.AGREEMENT, NOTHING_TO_DO));
         checks.add(succession.check());
         checks.add(privileges(succession));
         checks.add(hooks(diagnosis));

@@ -10,6 +10,9 @@ import io.quorate.model.RecoveryRecord;
 import io.quorate.model.Topologies;
 import io.quorate.model.Topology;
 import io.quorate.model.UserPattern;
+import io.quorate.model.nodes.NodesReport;
+import io.quorate.model.nodes.Tally;
+import io.quorate.model.nodes.Vote;
 import io.quorate.recovery.plan.RecoveryGate;
 import io.quorate.recovery.plan.RecoveryPolicy;
 import io.quorate.recovery.plan.gate.Check;
@@ -18,6 +21,8 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Stream;
 
 /** For each gate a cluster that it keeps from being recovered, and nothing else does. */
 final class ShutGates {
@@ -54,6 +59,7 @@ final class ShutGates {
             case REPLACED -> scene(CLOSED, opening(), analysis(List.of()), facts(ended(record("db1"), "db2")));
             case EARLIER_RECOVERY -> after(ended(record("db9"), "db1"));
             case LEADER -> Scenes.of(DEAD, rules(Optional.empty()), NOTHING, Optional.empty());
+            case AGREEMENT -> refuted();
             case SUCCESSOR -> drawn("db1 primary refused\n+ db2 io-error rule=must_not\n+ db3 io-error no-binlog");
             case PRIVILEGES -> drawn("* lacks=RELOAD\n" + DEAD);
             case HOOKS ->
@@ -83,6 +89,32 @@ final class ShutGates {
                         NOTHING,
                         Optional.of("node1"),
                         Topologies.NOW));
+    }
+
+    private static Outlooks refuted() {
+        List<Vote> votes = Stream.of("node1", "node2", "node3")
+                .map(node -> new Vote(
+                        node,
+                        Optional.empty(),
+                        true,
+                        node.equals("node1") ? Vote.State.FAILED : Vote.State.REACHED,
+                        ""))
+                .toList();
+        Tally tally = new Tally(Topologies.key("db1"), Topologies.NOW, votes, false);
+        Outlooks.Scene dead = drawn(DEAD).scene();
+        NodesReport nodes = new NodesReport(
+                "node1", dead.leader(), Set.of("DeadMaster"), false, 3, List.of(), List.of(tally), 0, 0);
+        return new Outlooks(
+                rules(Optional.empty()),
+                new Outlooks.Scene(
+                        dead.topology(),
+                        dead.alias(),
+                        dead.domain(),
+                        dead.diagnoses(),
+                        NOTHING,
+                        dead.leader(),
+                        dead.now(),
+                        nodes));
     }
 
     static Outlooks beingRepaired() {

@@ -1,0 +1,80 @@
+package io.quorate.api.v2;
+
+import io.quorate.model.nodes.NodesReport;
+import io.quorate.model.nodes.PeerNode;
+import java.util.List;
+import java.util.Optional;
+
+/** The status of all nodes. */
+@Says("The status of all Quorate nodes, as the answering node knows it.")
+public record NodesDocument(
+        String self,
+        Optional<String> leader,
+        @Says("leader or quorum, as set on the leader.") String failureAgreement,
+
+        @Says("all or shared, as set on the answering node.")
+        String probeAssignment,
+
+        List<String> warnings,
+        List<NodeStatus> nodes) {
+
+    /** One node. */
+    @Says("One node; null means unknown.")
+    public record NodeStatus(
+            String id,
+            boolean leads,
+            boolean voter,
+            @Says("The leader has heard from it recently.") boolean active,
+            Optional<String> dataCenter,
+
+            @Says("Its Akka Cluster status, such as up, joining or down.")
+            Optional<String> membership,
+
+            @Says("According to Akka Cluster's failure detector.")
+            Optional<Boolean> reachable,
+
+            @Says("The number of log entries that it lacks.")
+            Optional<Long> logLag,
+
+            @Says("It can confirm a failure now.") boolean canVote,
+
+            @Says("It cannot reach most servers, while a majority of the nodes can.")
+            boolean impaired,
+
+            @Says("The number of servers assigned to it.") Optional<Integer> probedServers,
+
+            @Says("The same as a fraction of all servers; 0 when unknown.")
+            double probeShare) {
+
+        static NodeStatus of(NodesReport.Entry entry, NodesReport report) {
+            PeerNode node = entry.node();
+            return new NodeStatus(
+                    node.id(),
+                    report.leader().equals(Optional.of(node.id())),
+                    node.isVoter(),
+                    node.isActive(),
+                    node.dataCenter(),
+                    node.membership(),
+                    node.reachable(),
+                    node.logLag(),
+                    entry.canVote(),
+                    entry.isImpaired(),
+                    entry.probedServers(),
+                    entry.probedServers()
+                            .map(count -> Math.min(1.0, (double) count / Math.max(1, report.servers())))
+                            .orElse(0.0));
+        }
+    }
+
+    public static NodesDocument of(NodesReport report) {
+        return new NodesDocument(
+                report.self(),
+                report.leader(),
+                report.votedCodes().isEmpty() ? "leader" : "quorum",
+                report.sharesProbes() ? "shared" : "all",
+                report.warnings(),
+                report.nodes().stream()
+                        .map(entry -> NodeStatus.of(entry, report))
+                        .toList());
+    }
+}

@@ -1,0 +1,71 @@
+package io.quorate.api.v2;
+
+import io.quorate.model.nodes.NodesReport;
+import io.quorate.model.nodes.Tally;
+import io.quorate.model.nodes.Vote;
+import java.time.Instant;
+import java.util.List;
+import java.util.Optional;
+
+/** The nodes' votes on unreachable servers. */
+@Says("The nodes' votes on the sources that the leader cannot reach now.")
+public record VotesDocument(
+        @Says("Votes refuted while this process was the leader.")
+        long refuted,
+
+        @Says("Votes that timed out while this process was the leader.")
+        long overdue,
+
+        List<TallyDocument> tallies) {
+
+    /** The votes on one server. */
+    @Says("The votes on one server.")
+    public record TallyDocument(
+            String instance,
+            Tally.Verdict verdict,
+
+            @Says("Open for longer than FailureAgreementTimeoutSeconds.")
+            boolean overdue,
+
+            @Says("The number of failed votes that confirms the failure.")
+            int needed,
+
+            @Says("When the leader first failed to reach the server.")
+            Instant since,
+
+            String summary,
+            List<VoteDocument> votes) {
+
+        static TallyDocument of(Tally tally) {
+            return new TallyDocument(
+                    tally.server().toString(),
+                    tally.verdict(),
+                    tally.isOverdue(),
+                    tally.needed(),
+                    tally.since(),
+                    tally.describe(),
+                    tally.votes().stream()
+                            .map(vote -> new VoteDocument(
+                                    vote.node(), vote.dataCenter(), vote.counts(), vote.state(), vote.detail()))
+                            .toList());
+        }
+    }
+
+    /** One node's vote. */
+    @Says("One node's vote.")
+    public record VoteDocument(
+            String node,
+            Optional<String> dataCenter,
+            @Says("False for a Raft learner.") boolean counts,
+            Vote.State state,
+
+            @Says("The node's error, or why it has no vote.")
+            String detail) {}
+
+    public static VotesDocument of(NodesReport report) {
+        return new VotesDocument(
+                report.refuted(),
+                report.overdue(),
+                report.tallies().stream().map(TallyDocument::of).toList());
+    }
+}

@@ -1,0 +1,30 @@
+package io.quorate.probing;
+
+import io.quorate.model.InstanceKey;
+import io.quorate.model.Observation;
+
+/** A prober's link to the other nodes. Called from the probers' threads; no method blocks. */
+public interface ProbeSharing {
+
+    /** Who is responsible for a server's regular probes. */
+    enum Role {
+        /** Probes are not shared. */
+        INDEPENDENT,
+        OWNER,
+        /** Uses other nodes' results, and probes only when none arrives. */
+        STANDBY
+    }
+
+    ProbeSharing NONE = (known, isSource) -> Role.INDEPENDENT;
+
+    /** Asked each time a probe is scheduled. */
+    Role assign(Observation known, boolean isSource);
+
+    /** This node has finished a full probe. */
+    default void probed(Observation result) {}
+
+    /** This node has finished a ping. */
+    default void pinged(InstanceKey server, boolean isReached) {}
+
+    default void forget(InstanceKey server) {}
+}

@@ -1,0 +1,40 @@
+package io.quorate.supervision.peers;
+
+import io.quorate.model.InstanceKey;
+import io.quorate.model.Observation;
+import io.quorate.model.nodes.Tally;
+import java.util.Optional;
+import java.util.Set;
+
+/** A supervisor's access to votes on failures. Thread-safe; no method blocks. */
+public interface Agreement {
+
+    /** The leader decides alone. */
+    Agreement NONE = new Agreement() {
+        @Override
+        public Set<String> votedCodes() {
+            return Set.of();
+        }
+
+        @Override
+        public Optional<Tally> poll(Observation failing, Runnable onChange) {
+            return Optional.empty();
+        }
+
+        @Override
+        public void close(InstanceKey server) {}
+    };
+
+    /** The analysis codes whose recovery needs a confirmed vote. */
+    Set<String> votedCodes();
+
+    /**
+     * Opens a vote on a server that this node cannot reach, unless one is open, and counts it.
+     *
+     * @param onChange called on any thread when a node's vote changes
+     * @return empty if votes are off or this node does not lead
+     */
+    Optional<Tally> poll(Observation failing, Runnable onChange);
+
+    void close(InstanceKey server);
+}

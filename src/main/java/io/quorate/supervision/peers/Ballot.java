@@ -1,0 +1,133 @@
+package io.quorate.supervision.peers;
+
+import io.quorate.model.InstanceKey;
+import io.quorate.model.Observation;
+import io.quorate.model.ProbeFailure;
+import io.quorate.model.nodes.PeerNode;
+import io.quorate.model.nodes.Tally;
+import io.quorate.model.nodes.Vote;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+
+/** The votes on one uninterrupted failure of one server, within one leadership. Guarded by {@link Voting}'s lock. */
+final class Ballot {
+
+    private static final Duration EAGER_FOR = Duration.ofSeconds(3);
+    private static final Duration EAGER = Duration.ofMillis(100);
+    private static final Duration STEADY = Duration.ofMillis(800);
+
+    /** A voter's reply. */
+    record Answer(Vote.State state, String detail) {
+
+        static final Answer SILENT = new Answer(Vote.State.UNKNOWN, "the node did not answer in time");
+
+        /** A server that replies with an error is alive. A failed name lookup says nothing about the server. */
+        static Answer of(Observation attempt) {
+            if (attempt.lastChecked().isEmpty() || attempt.observer().isPresent()) {
+                return new Answer(Vote.State.UNKNOWN, "the node does not probe this server");
+            }
+            return attempt.failure()
+                    .map(failure -> new Answer(stateOf(failure), failure.message()))
+                    .orElse(new Answer(Vote.State.REACHED, ""));
+        }
+
+        private static Vote.State stateOf(ProbeFailure failure) {
+            if (failure.isUnreachable()) {
+                return Vote.State.FAILED;
+            }
+            return failure.kind() == ProbeFailure.Kind.UNKNOWN_HOST ? Vote.State.UNKNOWN : Vote.State.REACHED;
+        }
+    }
+
+    private record Received(Answer answer, Instant askedAt) {}
+
+    private final InstanceKey server;
+    private final Instant since;
+    private final long epoch;
+    private final Instant openedAt;
+    private final Runnable onChange;
+    private final Map<String, Received> received = new HashMap<>();
+    private final Set<String> outstanding = new HashSet<>();
+    private final Set<Tally.Verdict> reported = new HashSet<>();
+    private Instant decidedAt;
+
+    Ballot(Observation failing, long epoch, Instant now, Runnable onChange) {
+        this.server = failing.key();
+        this.since = failing.failingSince().orElseThrow();
+        this.epoch = epoch;
+        this.openedAt = now;
+        this.decidedAt = now;
+        this.onChange = onChange;
+    }
+
+    InstanceKey server() {
+        return server;
+    }
+
+    long epoch() {
+        return epoch;
+    }
+
+    boolean isAbout(Observation failing) {
+        return failing.failingSince().equals(Optional.of(since));
+    }
+
+    /** Returns whether the node is to be asked now; the caller must then call {@link #answered}. */
+    boolean beginRequest(String node, Instant now) {
+        Received last = received.get(node);
+        Duration pause = isYoung(now) ? EAGER : STEADY;
+        return (last == null || !isWithin(last.askedAt(), pause, now)) && outstanding.add(node);
+    }
+
+    void answered(String node, Answer answer, Instant askedAt) {
+        outstanding.remove(node);
+        Received before = received.put(node, new Received(answer, askedAt));
+        if (before == null || before.answer().state() != answer.state()) {
+            onChange.run();
+        }
+    }
+
+    Tally count(List<PeerNode> nodes, Set<String> impaired, PeerSettings settings, Instant now) {
+        List<Vote> votes = nodes.stream()
+                .map(node -> voteOf(node, impaired.contains(node.id()), settings.voteLifetime(), now))
+                .toList();
+        if (new Tally(server, since, votes, false).verdict() != Tally.Verdict.OPEN) {
+            decidedAt = now;
+        }
+        return new Tally(server, since, votes, now.isAfter(decidedAt.plus(settings.voteTimeout())));
+    }
+
+    private Vote voteOf(PeerNode node, boolean isImpaired, Duration lifetime, Instant now) {
+        Received last = received.get(node.id());
+        if (node.isLegacy() || last == null) {
+            return node.isActive()
+                    ? Vote.of(node, node.isLegacy() ? Vote.State.UNSUPPORTED : Vote.State.PENDING, "")
+                    : Vote.of(node, Vote.State.UNKNOWN, "the node is down or partitioned");
+        }
+        Answer answer = isWithin(last.askedAt(), lifetime, now) ? last.answer() : Answer.SILENT;
+        return isImpaired && answer.state() == Vote.State.FAILED
+                ? Vote.of(node, Vote.State.UNKNOWN, "the node cannot reach most servers")
+                : Vote.of(node, answer.state(), answer.detail());
+    }
+
+    /** True once for a timeout, and once for a refutation that outlasts a few lost pings. */
+    boolean shouldReport(Tally tally, Instant now) {
+        return (tally.isOverdue() || (tally.verdict() == Tally.Verdict.REFUTED && !isYoung(now)))
+                && reported.add(tally.verdict());
+    }
+
+    private boolean isYoung(Instant now) {
+        return isWithin(openedAt, EAGER_FOR, now);
+    }
+
+    /** False after the clock was set back. */
+    private static boolean isWithin(Instant from, Duration span, Instant now) {
+        return !now.isBefore(from) && now.isBefore(from.plus(span));
+    }
+}

@@ -1,0 +1,75 @@
+package io.quorate.supervision.peers;
+
+import io.quorate.analysis.Diagnosis;
+import io.quorate.model.FailureSummary;
+import io.quorate.model.InstanceKey;
+import io.quorate.model.Member;
+import io.quorate.model.ProbeFailure;
+import io.quorate.model.Topology;
+import io.quorate.model.nodes.Tally;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+
+/**
+ * The votes on the unreachable sources of one cluster. A vote opens with the first failed ping, so it runs while replicas are
+ * still being probed and adds little to a failover. For one supervisor's thread.
+ */
+public final class ClusterVotes {
+
+    private final Agreement agreement;
+    private final Runnable onChange;
+    private Map<InstanceKey, Tally> tallies = Map.of();
+
+    /** @param onChange called on any thread; must lead to {@link #update} */
+    public ClusterVotes(Agreement agreement, Runnable onChange) {
+        this.agreement = agreement;
+        this.onChange = onChange;
+    }
+
+    public void update(Topology topology, List<Diagnosis> diagnoses) {
+        Map<InstanceKey, Tally> current = new HashMap<>();
+        for (Diagnosis diagnosis : diagnoses) {
+            if (isRequired(diagnosis) || !topology.replicasOf(diagnosis.key()).isEmpty()) {
+                topology.member(diagnosis.key())
+                        .map(Member::observation)
+                        .filter(seen -> seen.failure()
+                                .filter(ProbeFailure::isUnreachable)
+                                .isPresent())
+                        .flatMap(seen -> agreement.poll(seen, onChange))
+                        .ifPresent(tally -> current.put(tally.server(), tally));
+            }
+        }
+        tallies.keySet().stream().filter(server -> !current.containsKey(server)).forEach(agreement::close);
+        tallies = current;
+    }
+
+    /** Whether the automatic recovery of this diagnosis needs a confirmed vote. */
+    public boolean isRequired(Diagnosis diagnosis) {
+        return agreement.votedCodes().contains(diagnosis.code().apiName());
+    }
+
+    public Optional<Tally> of(InstanceKey server) {
+        return Optional.ofNullable(tallies.get(server));
+    }
+
+    /** Adds the votes to the evidence, which is stored with the detection and the recovery. */
+    public FailureSummary addTo(FailureSummary failure) {
+        List<String> evidence = new ArrayList<>(failure.evidence());
+        of(failure.key()).map(Tally::describe).ifPresent(evidence::add);
+        return new FailureSummary(
+                failure.key(),
+                failure.analysis(),
+                failure.description(),
+                evidence,
+                failure.clusterName(),
+                failure.clusterAlias(),
+                failure.clusterDomain(),
+                failure.isPrimary(),
+                failure.isCoPrimary(),
+                failure.replicas(),
+                failure.commandHint());
+    }
+}

@@ -1,0 +1,107 @@
+package io.quorate.supervision.peers;
+
+import io.quorate.model.Instance;
+import io.quorate.model.InstanceKey;
+import io.quorate.model.Observation;
+import io.quorate.model.nodes.ProbePlan;
+import io.quorate.probing.ProbeSharing;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+
+/** This node's part of the probing: what the plan assigns to it, what it found, and how much it fails to reach. Thread-safe. */
+final class LocalProbes implements ProbeSharing {
+
+    /** Long enough for the other nodes to notice the same outage. */
+    private static final Duration FAILING_FOR = Duration.ofSeconds(15);
+
+    private final String self;
+    private final boolean isShared;
+    private final ResultFeed feed = new ResultFeed();
+    private final Set<InstanceKey> known = ConcurrentHashMap.newKeySet();
+    private final Set<InstanceKey> assigned = ConcurrentHashMap.newKeySet();
+    private final Set<InstanceKey> failing = ConcurrentHashMap.newKeySet();
+    private volatile ProbePlan plan = ProbePlan.UNDIVIDED;
+    private volatile Instant reachedMostAt;
+
+    LocalProbes(String self, boolean isShared, Instant now) {
+        this.self = self;
+        this.isShared = isShared;
+        this.reachedMostAt = now;
+    }
+
+    @Override
+    public ProbeSharing.Role assign(Observation server, boolean isSource) {
+        known.add(server.key());
+        String dataCenter =
+                server.instance().map(instance -> instance.place().dataCenter()).orElse("");
+        if (isShared && !plan.assigns(self, server.key(), dataCenter, isSource)) {
+            assigned.remove(server.key());
+            return ProbeSharing.Role.STANDBY;
+        }
+        assigned.add(server.key());
+        return isShared ? ProbeSharing.Role.OWNER : ProbeSharing.Role.INDEPENDENT;
+    }
+
+    @Override
+    public void probed(Observation result) {
+        pinged(result.key(), result.isLastCheckValid());
+        // A server that goes by another name is about to be renamed, which each node finds out for itself.
+        if (isShared
+                && result.instance().map(Instance::key).orElse(result.key()).equals(result.key())) {
+            feed.add(result);
+        }
+    }
+
+    @Override
+    public void pinged(InstanceKey server, boolean isReached) {
+        if (isReached) {
+            failing.remove(server);
+        } else {
+            failing.add(server);
+        }
+    }
+
+    @Override
+    public void forget(InstanceKey server) {
+        known.remove(server);
+        assigned.remove(server);
+        failing.remove(server);
+        feed.remove(server);
+    }
+
+    void tick(Instant now) {
+        if (2 * failing.size() <= known.size()) {
+            reachedMostAt = now;
+        }
+    }
+
+    boolean failsMost(Instant now) {
+        return 2 * failing.size() > known.size() && now.isAfter(reachedMostAt.plus(FAILING_FOR));
+    }
+
+    void follow(ProbePlan next) {
+        plan = next;
+    }
+
+    ProbePlan plan() {
+        return plan;
+    }
+
+    ResultFeed feed() {
+        return feed;
+    }
+
+    boolean isShared() {
+        return isShared;
+    }
+
+    int known() {
+        return known.size();
+    }
+
+    int assigned() {
+        return assigned.size();
+    }
+}

@@ -1,0 +1,121 @@
+package io.quorate.supervision.peers;
+
+import com.fasterxml.jackson.annotation.JsonAutoDetect;
+import com.fasterxml.jackson.annotation.PropertyAccessor;
+import com.fasterxml.jackson.core.JsonGenerator;
+import com.fasterxml.jackson.core.JsonParser;
+import com.fasterxml.jackson.databind.DeserializationContext;
+import com.fasterxml.jackson.databind.DeserializationFeature;
+import com.fasterxml.jackson.databind.JsonDeserializer;
+import com.fasterxml.jackson.databind.JsonSerializer;
+import com.fasterxml.jackson.databind.ObjectMapper;
+import com.fasterxml.jackson.databind.SerializerProvider;
+import com.fasterxml.jackson.databind.module.SimpleModule;
+import com.fasterxml.jackson.dataformat.cbor.CBORGenerator;
+import com.fasterxml.jackson.dataformat.cbor.databind.CBORMapper;
+import com.fasterxml.jackson.datatype.jdk8.Jdk8Module;
+import com.fasterxml.jackson.datatype.jsr310.JavaTimeModule;
+import io.quorate.model.ReplicationLag;
+import io.quorate.model.gtid.GtidSet;
+import io.quorate.model.gtid.MariaDbGtidSet;
+import io.quorate.model.gtid.OracleGtidSet;
+import java.io.ByteArrayInputStream;
+import java.io.ByteArrayOutputStream;
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.OutputStream;
+import java.io.UncheckedIOException;
+import java.util.function.Function;
+import java.util.zip.DeflaterOutputStream;
+import java.util.zip.InflaterInputStream;
+
+/**
+ * Messages between nodes as CBOR. A missing field is an error, so that no default value passes for a probe result of an older
+ * version; the receiver then probes the server itself.
+ */
+final class PeerCodec {
+
+    private static final int LARGEST_INFLATED_BYTES = 2 << 20;
+    private static final String MARIADB = "mariadb ";
+
+    private static final ObjectMapper MAPPER = CBORMapper.builder()
+            .addModules(
+                    new Jdk8Module(),
+                    new JavaTimeModule(),
+                    asText(
+                            GtidSet.class,
+                            set -> set.fold(Object::toString, maria -> MARIADB + maria),
+                            PeerCodec::gtids),
+                    asText(
+                            ReplicationLag.class,
+                            lag -> lag.seconds().map(String::valueOf).orElse(""),
+                            text -> text.isEmpty()
+                                    ? ReplicationLag.UNKNOWN
+                                    : ReplicationLag.ofSeconds(Long.parseLong(text))))
+            .visibility(PropertyAccessor.ALL, JsonAutoDetect.Visibility.NONE)
+            .visibility(PropertyAccessor.FIELD, JsonAutoDetect.Visibility.ANY)
+            .visibility(PropertyAccessor.CREATOR, JsonAutoDetect.Visibility.ANY)
+            .disable(DeserializationFeature.FAIL_ON_UNKNOWN_PROPERTIES)
+            .enable(DeserializationFeature.FAIL_ON_MISSING_CREATOR_PROPERTIES)
+            .enable(CBORGenerator.Feature.LENIENT_UTF_ENCODING)
+            .build();
+
+    private PeerCodec() {}
+
+    /** The prefix preserves the flavor of an empty set. */
+    private static GtidSet gtids(String text) {
+        return text.startsWith(MARIADB)
+                ? MariaDbGtidSet.parse(text.substring(MARIADB.length()))
+                : OracleGtidSet.parse(text);
+    }
+
+    private static <T> SimpleModule asText(Class<T> type, Function<T, String> write, Function<String, T> read) {
+        return new SimpleModule(type.getName())
+                .addSerializer(type, new JsonSerializer<T>() {
+                    @Override
+                    public void serialize(T value, JsonGenerator out, SerializerProvider provider) throws IOException {
+                        out.writeString(write.apply(value));
+                    }
+                })
+                .addDeserializer(type, new JsonDeserializer<T>() {
+                    @Override
+                    public T deserialize(JsonParser in, DeserializationContext context) throws IOException {
+                        return read.apply(in.getText());
+                    }
+                });
+    }
+
+    static byte[] encode(Object message) {
+        try {
+            return MAPPER.writeValueAsBytes(message);
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+    }
+
+    static <T> T decode(byte[] bytes, Class<T> type) {
+        try {
+            return MAPPER.readValue(bytes, type);
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+    }
+
+    static byte[] compress(byte[] bytes) {
+        ByteArrayOutputStream compressed = new ByteArrayOutputStream();
+        try (OutputStream out = new DeflaterOutputStream(compressed)) {
+            out.write(bytes);
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+        return compressed.toByteArray();
+    }
+
+    static byte[] decompress(byte[] bytes) {
+        try (InputStream in = new InflaterInputStream(new ByteArrayInputStream(bytes))) {
+            return in.readNBytes(LARGEST_INFLATED_BYTES);
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+    }
+}

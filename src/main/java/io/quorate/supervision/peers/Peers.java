@@ -1,0 +1,203 @@
+package io.quorate.supervision.peers;
+
+import io.quorate.audit.Audit;
+import io.quorate.log.Leadership;
+import io.quorate.log.peer.PeerChannel;
+import io.quorate.model.FailureSummary;
+import io.quorate.model.InstanceKey;
+import io.quorate.model.Observation;
+import io.quorate.model.nodes.NodesReport;
+import io.quorate.model.nodes.PeerNode;
+import io.quorate.model.nodes.ProbePlan;
+import io.quorate.model.nodes.Tally;
+import io.quorate.probing.ProbeSharing;
+import java.time.Duration;
+import java.time.Instant;
+import java.time.InstantSource;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.function.Supplier;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** This node's cooperation with the others. It answers their requests whatever its own settings are. Thread-safe. */
+public final class Peers {
+
+    /** The interval at which {@link #tick} is to be called. */
+    public static final Duration TICK = Duration.ofMillis(200);
+
+    private static final Logger LOG = LoggerFactory.getLogger(Peers.class);
+    private static final int STATUS_TICKS = 5;
+    private static final int IDLE_STATUS_TICKS = 25;
+    private static final int TALLIES_IN_STATUS = 200;
+
+    /** A preferred leader takes leadership back, so an impaired one must not yield continuously. */
+    private static final Duration BETWEEN_TRANSFERS = Duration.ofMinutes(5);
+
+    /** What the rest of the node provides. No method blocks. */
+    public interface Host {
+        Leadership leadership();
+
+        /** Makes a new attempt to reach the server. */
+        CompletionStage<Observation> check(InstanceKey server);
+
+        /** Receives another node's probe result. */
+        void offer(Observation result);
+
+        /** Starts a leadership transfer; false if that has to wait. */
+        boolean yieldLeadership();
+    }
+
+    private final PeerChannel channel;
+    private final Host host;
+    private final Supplier<PeerSettings> settings;
+    private final InstantSource clock;
+    private final LocalProbes probes;
+    private final ResultReader results;
+    private final NodeStatuses statuses;
+    private final Voting voting;
+    private final ProbePlanner planner = new ProbePlanner();
+    private volatile Set<String> impaired = Set.of();
+    private List<String> warnings = List.of();
+    private Instant yieldedAt = Instant.MIN;
+    private long ticks;
+
+    public Peers(PeerChannel channel, Host host, Supplier<PeerSettings> settings, Audit audit, InstantSource clock) {
+        this.channel = channel;
+        this.host = host;
+        this.settings = settings;
+        this.clock = clock;
+        this.probes = new LocalProbes(channel.self(), settings.get().sharesProbes(), clock.instant());
+        this.results = new ResultReader(channel, host::offer, clock);
+        this.statuses = new NodeStatuses(channel);
+        this.voting = new Voting(channel, settings, host::leadership, () -> impaired, audit, clock);
+    }
+
+    /** Starts answering other nodes. */
+    public void serve() {
+        channel.serve(
+                NodeStatuses.TOPIC,
+                request -> CompletableFuture.completedFuture(PeerCodec.encode(status(channel.nodes()))));
+        channel.serve(
+                Voting.TOPIC,
+                request -> host.check(PeerCodec.decode(request, InstanceKey.class))
+                        .thenApply(attempt -> PeerCodec.encode(Ballot.Answer.of(attempt))));
+        channel.serve(ResultReader.TOPIC, request -> {
+            ResultFeed.Batch batch =
+                    probes.feed().read(PeerCodec.decode(request, ResultFeed.Cursor.class), clock.instant());
+            return CompletableFuture.completedFuture(PeerCodec.compress(PeerCodec.encode(batch)));
+        });
+    }
+
+    public Agreement agreement() {
+        return voting;
+    }
+
+    public ProbeSharing sharing() {
+        return probes;
+    }
+
+    /** The votes, if they now refute a failure that needed them. */
+    public Optional<String> refutation(FailureSummary failure) {
+        return voting.tally(failure.key())
+                .filter(tally ->
+                        voting.votedCodes().contains(failure.analysis()) && tally.verdict() == Tally.Verdict.REFUTED)
+                .map(Tally::describe);
+    }
+
+    public synchronized void tick() {
+        probes.tick(clock.instant());
+        if (ticks++ % (probes.isShared() || settings.get().votes() ? STATUS_TICKS : IDLE_STATUS_TICKS) == 0) {
+            exchangeStatus();
+        }
+        voting.tick();
+        if (probes.isShared()) {
+            channel.nodes().stream()
+                    .map(PeerNode::id)
+                    .filter(id -> !id.equals(channel.self()) && shares(id))
+                    .forEach(results::fetch);
+        }
+    }
+
+    private boolean shares(String node) {
+        return statuses.of(node).filter(NodeStatuses.Status::sharesProbes).isPresent();
+    }
+
+    private void exchangeStatus() {
+        List<PeerNode> nodes = channel.nodes();
+        statuses.refresh(nodes, status(nodes));
+        impaired = statuses.impaired(nodes);
+        if (host.leadership().isLeader()) {
+            lead(nodes);
+        } else {
+            leaderStatus().ifPresent(leader -> probes.follow(leader.plan()));
+        }
+        List<String> current = report().warnings();
+        current.stream().filter(warning -> !warnings.contains(warning)).forEach(LOG::warn);
+        warnings = current;
+    }
+
+    private void lead(List<PeerNode> nodes) {
+        Instant now = clock.instant();
+        ProbePlan plan =
+                planner.next(probes.plan(), nodes, id -> shares(id) && !impaired.contains(id), settings.get(), now);
+        if (!plan.dataCenters().equals(probes.plan().dataCenters())) {
+            LOG.info(
+                    "Probes are divided among {}",
+                    new TreeSet<>(plan.dataCenters().keySet()));
+        }
+        probes.follow(plan);
+        boolean shouldYield = impaired.contains(channel.self())
+                && (settings.get().votes() || probes.isShared())
+                && now.isAfter(yieldedAt.plus(BETWEEN_TRANSFERS));
+        if (shouldYield && host.yieldLeadership()) {
+            LOG.warn("Transferring leadership: this node cannot reach most servers, and other nodes can");
+            yieldedAt = now;
+        }
+    }
+
+    private NodeStatuses.Status status(List<PeerNode> nodes) {
+        return new NodeStatuses.Status(
+                probes.isShared(),
+                probes.assigned(),
+                probes.failsMost(clock.instant()),
+                voting.votedCodes(),
+                probes.plan(),
+                voting.tallies(nodes).stream().limit(TALLIES_IN_STATUS).toList());
+    }
+
+    /** Empty on the leader itself. */
+    private Optional<NodeStatuses.Status> leaderStatus() {
+        return host.leadership()
+                .leader()
+                .filter(id -> !id.equals(channel.self()))
+                .flatMap(statuses::of);
+    }
+
+    /** A follower reports the leader's votes and voting rule, since those decide. */
+    public NodesReport report() {
+        List<PeerNode> nodes = channel.nodes();
+        Optional<NodeStatuses.Status> leader = leaderStatus();
+        return new NodesReport(
+                channel.self(),
+                host.leadership().leader(),
+                leader.map(NodeStatuses.Status::votedCodes).orElseGet(voting::votedCodes),
+                probes.isShared(),
+                probes.known(),
+                nodes.stream().map(this::entry).toList(),
+                leader.map(NodeStatuses.Status::tallies).orElseGet(() -> voting.tallies(nodes)),
+                voting.refuted(),
+                voting.overdue());
+    }
+
+    private NodesReport.Entry entry(PeerNode node) {
+        Optional<Integer> assigned = node.id().equals(channel.self())
+                ? Optional.of(probes.assigned())
+                : statuses.of(node.id()).map(NodeStatuses.Status::assigned);
+        return new NodesReport.Entry(node, assigned, impaired.contains(node.id()));
+    }
+}

@@ -1,0 +1,114 @@
+package io.quorate.supervision.peers;
+
+import io.quorate.model.Instance;
+import io.quorate.model.InstanceKey;
+import io.quorate.model.Observation;
+import io.quorate.model.ProbeFailure;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.NavigableMap;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.UUID;
+
+/** This node's latest probe of each server, in the order in which the probes ended. Other nodes read it from a cursor. */
+final class ResultFeed {
+
+    /** Raft's messages share the connection and wait behind a batch. */
+    private static final int BATCH_BYTES = 256 * 1024;
+
+    private static final int BATCH_RESULTS = 128;
+
+    /** A reader has probed the server itself by then. */
+    private static final Duration USEFUL_FOR = Duration.ofSeconds(3);
+
+    /**
+     * A position in the feed.
+     *
+     * @param feed differs after each restart
+     */
+    record Cursor(String feed, long sequence) {
+        static final Cursor START = new Cursor("", 0);
+    }
+
+    /**
+     * One probe, dated by its age when the batch was made.
+     *
+     * @param instance empty if the probe failed
+     */
+    record Result(
+            InstanceKey server,
+            Optional<Instance> instance,
+            Optional<ProbeFailure> failure,
+            Duration beganAgo,
+            Duration endedAgo) {
+
+        /** The batch was made between the two instants, so the returned interval contains the real probe. */
+        Observation observation(String node, Instant askedAt, Instant receivedAt) {
+            Instant began = askedAt.minus(beganAgo);
+            Instant ended = receivedAt.minus(endedAgo);
+            Observation unprobed = Observation.unprobed(server);
+            return instance.map(seen -> unprobed.seen(seen, began, ended))
+                    .orElseGet(() -> unprobed.failed(failure.orElseThrow(), began, ended))
+                    .observedBy(node);
+        }
+    }
+
+    /** Encoded {@link Result}s, and where to continue. */
+    record Batch(List<byte[]> results, Cursor next, boolean hasMore) {}
+
+    private final String id = UUID.randomUUID().toString();
+    private final NavigableMap<Long, Observation> bySequence = new TreeMap<>();
+    private final Map<InstanceKey, Long> sequences = new HashMap<>();
+    private long last;
+
+    synchronized void add(Observation result) {
+        remove(result.key());
+        sequences.put(result.key(), ++last);
+        bySequence.put(last, result);
+    }
+
+    synchronized void remove(InstanceKey server) {
+        Optional.ofNullable(sequences.remove(server)).ifPresent(bySequence::remove);
+    }
+
+    Batch read(Cursor cursor, Instant now) {
+        long position = cursor.feed().equals(id) ? cursor.sequence() : 0;
+        List<byte[]> results = new ArrayList<>();
+        int bytes = 0;
+        while (bytes < BATCH_BYTES && results.size() < BATCH_RESULTS) {
+            Map.Entry<Long, Observation> next = after(position).orElse(null);
+            if (next == null) {
+                return new Batch(results, new Cursor(id, position), false);
+            }
+            position = next.getKey();
+            Optional<byte[]> encoded = encode(next.getValue(), now);
+            encoded.ifPresent(results::add);
+            bytes += encoded.map(result -> result.length).orElse(0);
+        }
+        return new Batch(results, new Cursor(id, position), true);
+    }
+
+    private synchronized Optional<Map.Entry<Long, Observation>> after(long position) {
+        return Optional.ofNullable(bySequence.higherEntry(position));
+    }
+
+    private static Optional<byte[]> encode(Observation probe, Instant now) {
+        Duration endedAgo = Duration.between(probe.lastChecked().orElseThrow(), now);
+        if (endedAgo.abs().compareTo(USEFUL_FOR) > 0) {
+            return Optional.empty();
+        }
+        Duration beganAgo = Duration.between(probe.lastAttempted().orElseThrow(), now);
+        Result result = new Result(
+                probe.key(),
+                probe.instance().filter(instance -> probe.isLastCheckValid()),
+                probe.failure(),
+                beganAgo.abs(),
+                endedAgo.isNegative() ? Duration.ZERO : endedAgo);
+        return Optional.of(PeerCodec.encode(result)).filter(bytes -> bytes.length <= BATCH_BYTES);
+    }
+}

@@ -1,0 +1,71 @@
+package io.quorate.supervision.peers;
+
+import io.quorate.log.peer.PeerChannel;
+import io.quorate.model.Observation;
+import java.io.UncheckedIOException;
+import java.time.Duration;
+import java.time.Instant;
+import java.time.InstantSource;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Consumer;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Fetches the other nodes' probe results, with one request per node at a time. Thread-safe. */
+final class ResultReader {
+
+    static final String TOPIC = "results";
+
+    private static final Logger LOG = LoggerFactory.getLogger(ResultReader.class);
+    private static final Duration TIMEOUT = Duration.ofSeconds(2);
+
+    private final PeerChannel channel;
+    private final Consumer<Observation> sink;
+    private final InstantSource clock;
+    private final Map<String, ResultFeed.Cursor> cursors = new ConcurrentHashMap<>();
+    private final Set<String> outstanding = ConcurrentHashMap.newKeySet();
+    private final Set<String> unreadable = ConcurrentHashMap.newKeySet();
+
+    ResultReader(PeerChannel channel, Consumer<Observation> sink, InstantSource clock) {
+        this.channel = channel;
+        this.sink = sink;
+        this.clock = clock;
+    }
+
+    void fetch(String node) {
+        if (!outstanding.add(node)) {
+            return;
+        }
+        Instant askedAt = clock.instant();
+        channel.ask(node, TOPIC, PeerCodec.encode(cursors.getOrDefault(node, ResultFeed.Cursor.START)), TIMEOUT)
+                .thenApply(reply -> deliver(node, reply, askedAt))
+                .whenComplete((hasMore, failure) -> {
+                    outstanding.remove(node);
+                    if (failure == null && hasMore) {
+                        fetch(node);
+                    }
+                });
+    }
+
+    private boolean deliver(String node, byte[] reply, Instant askedAt) {
+        Instant receivedAt = clock.instant();
+        try {
+            ResultFeed.Batch batch = PeerCodec.decode(PeerCodec.decompress(reply), ResultFeed.Batch.class);
+            cursors.put(node, batch.next());
+            for (byte[] result : batch.results()) {
+                sink.accept(PeerCodec.decode(result, ResultFeed.Result.class).observation(node, askedAt, receivedAt));
+            }
+            return batch.hasMore();
+        } catch (UncheckedIOException e) {
+            if (unreadable.add(node)) {
+                LOG.warn(
+                        "Cannot read the probe results of {}, so this node probes those servers itself. Run the same version on both nodes. {}",
+                        node,
+                        e.getMessage());
+            }
+            return false;
+        }
+    }
+}

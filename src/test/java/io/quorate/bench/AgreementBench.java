@@ -1,0 +1,161 @@
+package io.quorate.bench;
+
+import io.quorate.app.WriteLoad;
+import io.quorate.cluster.ClusterNode;
+import io.quorate.cluster.MonitoredCluster;
+import io.quorate.cluster.NodeOptions;
+import io.quorate.sandbox.ReplicationLink;
+import io.quorate.sandbox.Sandbox;
+import io.quorate.sandbox.SandboxException;
+import io.quorate.sandbox.SandboxServer;
+import io.quorate.sandbox.SandboxTopology;
+import io.quorate.sandbox.ServerDistribution;
+import java.io.IOException;
+import java.sql.SQLException;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Random;
+import java.util.concurrent.TimeoutException;
+
+/**
+ * Compares {@code FailureAgreement} and {@code ProbeAssignment} settings in one run. Each set-up has three nodes and an idle
+ * primary with two replicas. The set-ups run side by side and take turns, so that the machine's load affects all alike.
+ *
+ * <p>Arguments: failovers per set-up (20), seconds of counting probes (60).
+ */
+public final class AgreementBench {
+
+    private static final List<String> SET_UPS = List.of("leader all", "quorum all", "quorum shared");
+
+    private final MonitoredCluster cluster;
+    private final List<Double> millis = new ArrayList<>();
+    private SandboxServer primary;
+    private double probes;
+
+    private AgreementBench(Sandbox sandbox, String setUp) throws IOException {
+        String[] values = setUp.split(" ");
+        NodeOptions options = NodeOptions.classes()
+                .with("FailureAgreement", '"' + values[0] + '"')
+                .with("ProbeAssignment", '"' + values[1] + '"');
+        cluster =
+                new MonitoredCluster(sandbox.topology(ServerDistribution.MYSQL_8_0), "quorate-raft.conf.json", options);
+        primary = cluster.servers().primary();
+        primary.execute(
+                "CREATE DATABASE app",
+                "CREATE TABLE " + WriteLoad.TABLE + " (id BIGINT PRIMARY KEY)",
+                "CREATE USER " + FirstWriter.ACCOUNT + "@'%' IDENTIFIED BY '" + FirstWriter.ACCOUNT + "'",
+                "GRANT SELECT, INSERT ON app.* TO " + FirstWriter.ACCOUNT + "@'%'");
+    }
+
+    public static void main(String[] args) throws IOException, SQLException, TimeoutException {
+        int runs = args.length > 0 ? Integer.parseInt(args[0]) : 20;
+        Duration counting = Duration.ofSeconds(args.length > 1 ? Integer.parseInt(args[1]) : 60);
+        Report.begin("Votes and shared probing, three nodes, MySQL 8.0, 1+2: " + SET_UPS);
+        List<AgreementBench> all = new ArrayList<>();
+        try (Sandbox sandbox = Sandbox.open(message -> {})) {
+            try {
+                for (String setUp : SET_UPS) {
+                    AgreementBench bench = new AgreementBench(sandbox, setUp);
+                    all.add(bench);
+                    bench.cluster.start(ClusterNode::start);
+                }
+                countProbes(all, counting);
+                timeFailovers(all, runs);
+            } finally {
+                all.forEach(bench -> bench.cluster.close());
+            }
+        }
+        System.exit(0);
+    }
+
+    private static void countProbes(List<AgreementBench> all, Duration span) {
+        Waiting.pause(Duration.ofSeconds(12));
+        all.forEach(bench -> bench.probes = -bench.probesPerReplica());
+        Waiting.pause(span);
+        all.forEach(bench -> bench.probes += bench.probesPerReplica());
+        Report.line(
+                "full probes per replica in %d s: %s; shared / all: %.2f",
+                span.toSeconds(),
+                all.stream().map(bench -> bench.probes).toList(),
+                all.get(2).probes / all.get(1).probes);
+    }
+
+    /** Counted by the servers: each full probe reads the replica status once. */
+    private double probesPerReplica() {
+        return replicas().stream()
+                .map(server -> server.queryColumn("SHOW GLOBAL STATUS LIKE 'Com_show_slave_status'", "Value"))
+                .mapToLong(count -> Long.parseLong(count.orElseThrow()))
+                .average()
+                .orElseThrow();
+    }
+
+    private static void timeFailovers(List<AgreementBench> all, int runs) throws SQLException, TimeoutException {
+        Random phase = new Random(1);
+        for (int run = 0; run <= runs; run++) {
+            for (AgreementBench bench : all) {
+                bench.failOver(Duration.ofMillis(phase.nextInt(200)));
+            }
+            Report.line(
+                    "%-8s %s ms",
+                    run == 0 ? "warm-up" : "run " + run,
+                    all.stream()
+                            .map(bench -> Math.round(bench.millis.get(bench.millis.size() - 1)))
+                            .toList());
+        }
+        List<Series> times = all.stream()
+                .map(bench -> new Series(bench.millis.stream()
+                        .skip(1)
+                        .mapToDouble(Double::doubleValue)
+                        .toArray()))
+                .toList();
+        for (int i = 0; i < times.size(); i++) {
+            Report.line(
+                    "%-14s SIGKILL to first write, median: %s ms",
+                    SET_UPS.get(i), times.get(i).summary("%.0f"));
+        }
+        Report.line(
+                "quorum / leader: %.2f; shared / all: %.2f; load average after: %s",
+                times.get(1).median() / times.get(0).median(),
+                times.get(2).median() / times.get(1).median(),
+                Machine.load());
+    }
+
+    /** @param delay keeps the kill from being in step with the pings */
+    private void failOver(Duration delay) throws SQLException, TimeoutException {
+        SandboxServer failed = primary;
+        failed.execute("DELETE FROM " + WriteLoad.TABLE);
+        replicas().forEach(replica -> SandboxTopology.awaitCaughtUp(replica, failed, Waiting.LIMIT));
+        cluster.awaitReady(failed);
+        try (FirstWriter writer = new FirstWriter(replicas())) {
+            Waiting.pause(delay);
+            long killedAt = System.nanoTime();
+            failed.kill();
+            FirstWriter.Success success = writer.await(Waiting.LIMIT);
+            millis.add((success.writtenAt() - killedAt) / 1e6);
+            primary = success.promoted();
+        }
+        cluster.awaitRecovery(failed, primary);
+        failed.start();
+        Waiting.until("the old primary replicates", () -> rejoin(failed));
+        ClusterNode leader = cluster.group().leader();
+        leader.get("/api/end-downtime/" + failed.key().host() + "/" + failed.port());
+        leader.get("/api/ack-all-recoveries?comment=benchmark");
+    }
+
+    private boolean rejoin(SandboxServer server) {
+        try {
+            server.execute("SET GLOBAL read_only = ON");
+            server.replication().follow(primary, ReplicationLink.standard());
+            return true;
+        } catch (SandboxException disconnectedByFencing) {
+            return false;
+        }
+    }
+
+    private List<SandboxServer> replicas() {
+        return cluster.servers().servers().stream()
+                .filter(server -> !server.equals(primary))
+                .toList();
+    }
+}

@@ -1,0 +1,152 @@
+package io.quorate.cluster;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.ObjectMapper;
+import io.quorate.sandbox.SandboxServer;
+import io.quorate.sandbox.SandboxTopology;
+import io.quorate.sandbox.TopologyBuilder;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.locks.LockSupport;
+import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
+
+/** A primary with two replicas, monitored by three node processes in three data centers. Node 0 leads. */
+public final class MonitoredCluster implements AutoCloseable {
+
+    /** The MySQL account of nodes 1 and 2, by which a link can tell them from the leader. */
+    static final String FOLLOWERS = "followers";
+
+    static final List<String> DATA_CENTERS = List.of("east", "central", "west");
+
+    private static final ObjectMapper JSON = new ObjectMapper();
+    private static final Set<String> OF_THE_HOST = Set.of("SQLite3DataFile", "RaftDataDir", "RaftBind", "RaftNodes");
+
+    private final SandboxTopology servers;
+    private final NodeGroup group;
+
+    /** @param options their settings override those of the sample */
+    public MonitoredCluster(TopologyBuilder topology, String sample, NodeOptions options) throws IOException {
+        Map<String, String> settings = new LinkedHashMap<>();
+        JSON.readTree(Path.of(System.getProperty("quorate.home", "."), "conf", sample)
+                        .toFile())
+                .properties()
+                .forEach(entry -> settings.put(entry.getKey(), entry.getValue().toString()));
+        settings.keySet().removeAll(OF_THE_HOST);
+        settings.putAll(options.settings());
+        servers = topology.replicas(2).start();
+        servers.primary()
+                .execute(
+                        "CREATE USER " + FOLLOWERS + "@'%' IDENTIFIED BY 'quorate'",
+                        "GRANT ALL ON *.* TO " + FOLLOWERS + "@'%'");
+        group = NodeGroup.of(new LoopbackNetwork(3), new NodeOptions(options.program(), settings));
+        for (ClusterNode node : group.nodes()) {
+            node.file()
+                    .set("DataCenter", NodeFile.text(DATA_CENTERS.get(node.number())))
+                    .set("NodeId", NodeFile.text(id(node.number())))
+                    .set(
+                            "RaftNodes",
+                            NodeFile.list(group.nodes().stream()
+                                    .map(each -> id(each.number()) + "@" + each.raftAddress())
+                                    .toList()))
+                    .set("MySQLTopologyUser", NodeFile.text(node.number() == 0 ? "quorate" : FOLLOWERS))
+                    .set("MySQLTopologyPassword", NodeFile.text("quorate"))
+                    .set("MySQLHostnameResolveMethod", NodeFile.text("none"))
+                    .set(
+                            "DiscoverySeeds",
+                            NodeFile.list(servers.servers().stream()
+                                    .map(server -> server.key().toString())
+                                    .toList()));
+        }
+    }
+
+    static String id(int node) {
+        return "n" + node;
+    }
+
+    public void start(Consumer<ClusterNode> starter) {
+        group.nodes().forEach(starter);
+        group.awaitHealthy();
+        await(
+                "node 0 is preferred",
+                () -> group.node(0)
+                        .ask("POST", "/api/v2/raft/members/n0/priority/100", "", "")
+                        .filter(answer -> answer.status() == 200)
+                        .isPresent());
+        await("node 0 leads", group.node(0)::saysItLeads);
+        awaitReady(servers.primary());
+    }
+
+    /** Waits until every node sees both replicas below this primary, and the leader would replace it. */
+    public void awaitReady(SandboxServer primary) {
+        for (ClusterNode node : group.nodes()) {
+            await(
+                    node + " sees the replicas of " + primary,
+                    () -> servers.servers().stream()
+                            .filter(server -> !server.equals(primary))
+                            .map(server -> get(node.number(), "instances/" + server.key()))
+                            .allMatch(replica -> replica.path("isReplicating").asBoolean()
+                                    && replica.path("source")
+                                            .asText()
+                                            .equals(primary.key().toString())));
+        }
+        await(
+                primary + " would be replaced",
+                () -> why(0, primary).at("/primary/isRepaired").asBoolean());
+    }
+
+    public SandboxTopology servers() {
+        return servers;
+    }
+
+    public NodeGroup group() {
+        return group;
+    }
+
+    JsonNode why(int node, SandboxServer server) {
+        return get(node, "clusters/" + server.key() + "/why");
+    }
+
+    /** Waits for a successful recovery, and returns the messages of its timeline. */
+    public List<String> awaitRecovery(SandboxServer failed, SandboxServer survivor) {
+        await(failed + " is replaced", () -> {
+            JsonNode recovery = why(0, survivor).path("lastRecovery");
+            return recovery.at("/failure/instance").asText().equals(failed.key().toString())
+                    && recovery.at("/result/isSuccessful").asBoolean();
+        });
+        return why(0, survivor).path("steps").findValuesAsText("message");
+    }
+
+    /** An API v2 document; empty if the node does not answer. */
+    JsonNode get(int node, String path) {
+        try {
+            return JSON.readTree(group.node(node)
+                    .get("/api/v2/" + path)
+                    .map(PlainHttp.Answer::body)
+                    .orElse("{}"));
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+    }
+
+    /** Polls slowly, because the questions are expensive. */
+    void await(String what, BooleanSupplier condition) {
+        group.await(what, () -> {
+            LockSupport.parkNanos(Duration.ofMillis(150).toNanos());
+            return condition.getAsBoolean();
+        });
+    }
+
+    @Override
+    public void close() {
+        try (servers) {
+            group.close();
+        }
+    }
+}

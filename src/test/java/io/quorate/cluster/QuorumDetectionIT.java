@@ -1,0 +1,112 @@
+package io.quorate.cluster;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import io.quorate.sandbox.SandboxServer;
+import io.quorate.sandbox.ServerDistribution;
+import io.quorate.sandbox.ServerSpec;
+import io.quorate.sandbox.TestServers;
+import io.quorate.sandbox.TopologyBuilder;
+import java.io.IOException;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+
+/** Votes, shared probing and Akka Cluster status on real nodes, started from the multi-data-center sample. */
+class QuorumDetectionIT {
+
+    private static final NodeOptions OPTIONS = NodeOptions.classes()
+            .with("InstancePollSeconds", "1")
+            .with("PrimaryStallSeconds", "1")
+            .with("PulseTimeoutMilliseconds", "1000")
+            .with("FailureAgreementTimeoutSeconds", "1")
+            .with("DetectDataCenterQuery", NodeFile.text("SELECT 'west'"));
+
+    @Test
+    void onlyAMajorityReplacesThePrimary() throws IOException {
+        TopologyBuilder topology =
+                TestServers.topology(ServerDistribution.MYSQL_8_0).primary(ServerSpec::behindLink);
+        try (MonitoredCluster cluster = new MonitoredCluster(topology, "quorate-multi-dc.conf.json", OPTIONS)) {
+            cluster.start(ClusterNode::start);
+            replicasAreProbedFromTheirDataCenter(cluster);
+            followersRefuteTheLeader(cluster);
+            aLostNodeLeavesATieAndItsShareMoves(cluster);
+            twoNodesConfirmWithoutGossipConvergence(cluster);
+        }
+    }
+
+    private static void replicasAreProbedFromTheirDataCenter(MonitoredCluster cluster) {
+        cluster.await(
+                "Akka Cluster has formed",
+                () -> cluster.get(0, "nodes").findValuesAsText("membership").equals(List.of("up", "up", "up")));
+        assertThat(cluster.get(0, "nodes").findValuesAsText("dataCenter")).isEqualTo(MonitoredCluster.DATA_CENTERS);
+        // West owns all three servers, and its first fallback is the primary's second owner.
+        awaitShares(cluster, "0", "1", "3");
+        String replica = "instances/" + cluster.servers().replicas().get(0).key();
+        for (int node : List.of(0, 1)) {
+            cluster.await(
+                    "node " + node + " shows the owner's probe",
+                    () -> cluster.get(node, replica)
+                            .at("/reach/probedBy")
+                            .asText()
+                            .equals("n2"));
+        }
+    }
+
+    /** The replicas lose the primary too, so the votes are the only obstacle. */
+    private static void followersRefuteTheLeader(MonitoredCluster cluster) {
+        SandboxServer primary = cluster.servers().primary();
+        primary.link().orElseThrow().stallAllBut(MonitoredCluster.FOLLOWERS);
+        cluster.await("the votes block the recovery", () -> {
+            JsonNode failure = cluster.why(0, primary).at("/failures/0");
+            assertNoFailover(cluster);
+            return failure.path("obstacle").asText().equals("agreement")
+                    && failure.at("/checks/1/result").asText().equals("pass");
+        });
+        cluster.await(
+                "a follower shows the votes",
+                () -> cluster.get(1, "votes")
+                        .findValuesAsText("state")
+                        .equals(List.of("failed", "reached", "reached")));
+        cluster.await(
+                "the refutation is counted",
+                () -> cluster.get(0, "votes").path("refuted").asInt() > 0);
+        assertNoFailover(cluster);
+    }
+
+    private static void aLostNodeLeavesATieAndItsShareMoves(MonitoredCluster cluster) {
+        cluster.group().node(2).kill();
+        cluster.await(
+                "the vote is overdue",
+                () -> cluster.why(0, cluster.servers().primary())
+                        .at("/votes/0/overdue")
+                        .asBoolean());
+        cluster.await(
+                "Akka Cluster misses the node",
+                () -> cluster.get(0, "nodes").at("/nodes/2/reachable").asText().equals("false"));
+        awaitShares(cluster, "1", "3", "null");
+        assertNoFailover(cluster);
+    }
+
+    private static void twoNodesConfirmWithoutGossipConvergence(MonitoredCluster cluster) {
+        SandboxServer primary = cluster.servers().primary();
+        primary.link().orElseThrow().cut();
+        primary.kill();
+        assertThat(cluster.awaitRecovery(primary, cluster.servers().replicas().get(0)))
+                .anyMatch(step -> step.contains("2 of 3 nodes"));
+        assertThat(cluster.servers().replicas())
+                .filteredOn(server -> !server.isSeenReadOnly())
+                .hasSize(1);
+    }
+
+    private static void awaitShares(MonitoredCluster cluster, String... counts) {
+        cluster.await(
+                "the nodes probe " + List.of(counts) + " servers",
+                () -> cluster.get(0, "nodes").findValuesAsText("probedServers").equals(List.of(counts)));
+    }
+
+    private static void assertNoFailover(MonitoredCluster cluster) {
+        assertThat(cluster.get(0, "recoveries").findValues("uid")).isEmpty();
+        assertThat(cluster.servers().replicas()).allMatch(SandboxServer::isSeenReadOnly);
+    }
+}

@@ -1,0 +1,47 @@
+package io.quorate.model.nodes;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.quorate.model.InstanceKey;
+import java.time.Instant;
+import java.util.List;
+import java.util.Locale;
+import java.util.Optional;
+import java.util.stream.Stream;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+class TallyTest {
+
+    /** Lower case marks a learner. */
+    @ParameterizedTest
+    @CsvSource({
+        "FAILED, CONFIRMED",
+        "FAILED FAILED REACHED, CONFIRMED",
+        "FAILED FAILED PENDING, CONFIRMED",
+        "FAILED REACHED REACHED, REFUTED",
+        "FAILED REACHED UNKNOWN, OPEN",
+        "FAILED UNKNOWN UNKNOWN, OPEN",
+        "FAILED FAILED REACHED REACHED, REFUTED",
+        "FAILED FAILED UNKNOWN UNKNOWN REACHED, OPEN",
+        "FAILED UNKNOWN UNKNOWN failed failed, OPEN",
+        "FAILED FAILED UNKNOWN reached reached, CONFIRMED",
+        "FAILED UNSUPPORTED UNSUPPORTED, CONFIRMED",
+        "FAILED UNSUPPORTED UNKNOWN, CONFIRMED",
+        "FAILED UNSUPPORTED PENDING, OPEN",
+        "FAILED UNSUPPORTED REACHED, OPEN",
+        "UNKNOWN UNSUPPORTED UNSUPPORTED, OPEN"
+    })
+    void countsAgainstAllVoters(String states, Tally.Verdict expected) {
+        List<Vote> votes = Stream.of(states.split(" "))
+                .map(word -> new Vote(
+                        "n",
+                        Optional.empty(),
+                        Character.isUpperCase(word.charAt(0)),
+                        Vote.State.valueOf(word.toUpperCase(Locale.ROOT)),
+                        ""))
+                .toList();
+        assertThat(new Tally(new InstanceKey("db1", 3306), Instant.EPOCH, votes, false).verdict())
+                .isEqualTo(expected);
+    }
+}

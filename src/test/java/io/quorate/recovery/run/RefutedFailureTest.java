@@ -1,0 +1,47 @@
+package io.quorate.recovery.run;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import akka.actor.testkit.typed.javadsl.ActorTestKit;
+import io.quorate.hooks.HookPoint;
+import io.quorate.model.RecoveryRecord;
+import java.util.Optional;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
+
+/** The votes turn while a recovery runs; the leader itself still cannot reach the primary. */
+class RefutedFailureTest {
+
+    private static final ActorTestKit KIT = ActorTestKit.create();
+    private static final ExecutorService BLOCKING = Executors.newCachedThreadPool();
+
+    private final Incident incident =
+            new Incident(KIT, BLOCKING, "db1 primary refused\n+ db2 io-error\n+ db3 io-error");
+
+    @AfterAll
+    static void stop() {
+        KIT.shutdownTestKit();
+        BLOCKING.shutdownNow();
+    }
+
+    @ParameterizedTest
+    @EnumSource(names = {"PRE_FAILOVER", "FENCING"})
+    void noReplicaIsPromoted(HookPoint during) {
+        incident.meanwhile.put(during, () -> incident.refutation = Optional.of("the-votes"));
+        RecoveryRecord.Result result = Incident.result(incident.recover());
+        assertThat(result.successor()).isEmpty();
+        assertThat(result.errors()).anyMatch(error -> error.contains("the-votes"));
+    }
+
+    @Test
+    void aManualRecoveryIgnoresTheVotes() {
+        incident.refutation = Optional.of("the-votes");
+        assertThat(Incident.result(incident.recover(incident.forced(Optional.empty())))
+                        .successor())
+                .isPresent();
+    }
+}

@@ -1,0 +1,188 @@
+package io.quorate.supervision.peers;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.quorate.model.GtidState;
+import io.quorate.model.Instance;
+import io.quorate.model.InstanceKey;
+import io.quorate.model.Observation;
+import io.quorate.model.ProbeFailure;
+import io.quorate.model.Topologies;
+import io.quorate.model.Topology;
+import io.quorate.model.gtid.GtidSet;
+import io.quorate.model.gtid.MariaDbGtidSet;
+import io.quorate.model.nodes.Tally;
+import io.quorate.model.nodes.Tally.Verdict;
+import io.quorate.probing.ProbeSharing;
+import io.quorate.supervision.peers.FakePeers.FakeNode;
+import java.io.UncheckedIOException;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
+
+class PeersTest {
+
+    private static final InstanceKey DB1 = Topologies.key("db1");
+
+    private final FakePeers all = new FakePeers();
+    private final FakeNode leader = all.nodes.get(0);
+    private final FakeNode second = all.nodes.get(1);
+    private final FakeNode third = all.nodes.get(2);
+    private final Observation healthy =
+            Topologies.parse("db1 primary dc=dc2").member(DB1).orElseThrow().observation();
+    private Observation failing = failure(ProbeFailure.Kind.TIMEOUT);
+
+    private Observation failure(ProbeFailure.Kind kind) {
+        return healthy.failed(new ProbeFailure(kind, "error", false), leader.time(), leader.time());
+    }
+
+    private Tally poll() {
+        return leader.peers.agreement().poll(failing, () -> {}).orElseThrow();
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "REFUSED, CONFIRMED",
+        "TIMEOUT, CONFIRMED",
+        "TOO_MANY_CONNECTIONS, REFUTED",
+        "ACCESS_DENIED, REFUTED",
+        "UNKNOWN_HOST, OPEN"
+    })
+    void onlyAnUnreachableServerCountsAsFailed(ProbeFailure.Kind kind, Verdict expected) {
+        second.attempt.complete(failure(kind));
+        third.attempt.complete(healthy);
+        assertThat(poll().verdict()).isEqualTo(expected);
+    }
+
+    @Test
+    void aVoteExpires() {
+        second.attempt.complete(failing);
+        assertThat(poll().verdict()).isEqualTo(Verdict.CONFIRMED);
+        second.attempt = new CompletableFuture<>();
+        all.pass(3);
+        assertThat(poll().verdict()).isEqualTo(Verdict.OPEN);
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void aLateVoteDoesNotCountForAnotherFailureOrEpoch(boolean isNewEpoch) {
+        CompletableFuture<Observation> late = second.attempt;
+        poll();
+        second.attempt = new CompletableFuture<>();
+        all.pass(1);
+        if (isNewEpoch) {
+            all.epoch++;
+        } else {
+            failing = failure(ProbeFailure.Kind.TIMEOUT);
+        }
+        poll();
+        late.complete(failing);
+        assertThat(poll().verdict()).isEqualTo(Verdict.OPEN);
+    }
+
+    @Test
+    void aTieRaisesOneAlarmThatFollowersShow() {
+        second.attempt.complete(healthy);
+        third.isUp = false;
+        assertThat(poll().isOverdue()).isFalse();
+        for (int review = 0; review < 20; review++) {
+            all.pass(1);
+            poll();
+        }
+        assertThat(all.audited).containsExactly("no-agreement");
+        assertThat(second.peers.report().tallies()).containsExactly(poll());
+    }
+
+    private void failEverything(FakeNode node) {
+        node.peers.sharing().assign(failing, true);
+        node.peers.sharing().probed(failing);
+        node.attempt.complete(failing);
+    }
+
+    @Test
+    void aLeaderThatAloneFailsMostServersLosesItsVoteAndYields() {
+        failEverything(leader);
+        second.attempt.complete(failing);
+        all.pass(30);
+        assertThat(poll().verdict()).isEqualTo(Verdict.OPEN);
+        assertThat(leader.yields).isEqualTo(1);
+    }
+
+    @Test
+    void anOutageOfMostServersImpairsNoNode() {
+        failEverything(leader);
+        failEverything(second);
+        all.pass(30);
+        assertThat(poll().verdict()).isEqualTo(Verdict.CONFIRMED);
+        assertThat(leader.yields).isZero();
+    }
+
+    private List<FakeNode> owners() {
+        return all.nodes.stream()
+                .filter(node -> node.peers.sharing().assign(healthy, false) == ProbeSharing.Role.OWNER)
+                .toList();
+    }
+
+    @Test
+    void anUnreachableNodeLosesItsShareUntilItIsStable() {
+        assertThat(owners()).containsExactly(third);
+        third.isReachable = false;
+        all.pass(2);
+        third.isReachable = true;
+        all.pass(5);
+        assertThat(owners()).hasSize(1).doesNotContain(third);
+        all.pass(7);
+        assertThat(owners()).containsExactly(third);
+    }
+
+    @Test
+    void aDelayedResultFromAnotherClockNeverLooksNewerThanItIs() {
+        Instant real = leader.time();
+        third.peers.sharing().probed(healthy.seen(healthy.instance().orElseThrow(), third.time(), third.time()));
+        all.replyDelay = Duration.ofMillis(300);
+        all.pass(10);
+        assertThat(leader.offered).singleElement().satisfies(result -> {
+            assertThat(result.observer()).contains("2");
+            assertThat(result.lastSeen()).contains(real);
+            assertThat(result.lastChecked()).contains(real.plusMillis(300));
+        });
+    }
+
+    @Test
+    void resultsOfSeveralBatchesArriveUnchangedAndOnce() {
+        Topology topology = Topologies.parse("db0 primary semi-sync-active"
+                + IntStream.range(1, 300)
+                        .mapToObj(i -> "\n+ db" + i + (i % 2 == 0 ? " io-error" : ""))
+                        .collect(Collectors.joining()));
+        GtidState mixed = new GtidState(
+                "ON",
+                Optional.of(MariaDbGtidSet.parse("0-1-5,0-2-9")),
+                Optional.of(MariaDbGtidSet.empty()),
+                Optional.of(GtidSet.parse("3e11fa47-71ca-11e1-9e33-c80aa9429562:1-5:7")));
+        List<Instance> sent = topology.members().stream()
+                .map(member -> member.instance().orElseThrow().withGtid(mixed))
+                .toList();
+        sent.forEach(server -> third.peers
+                .sharing()
+                .probed(Observation.unprobed(server.key()).seen(server, third.time(), third.time())));
+        all.pass(1);
+        assertThat(leader.offered.stream().map(result -> result.instance().orElseThrow()))
+                .isEqualTo(sent);
+    }
+
+    @Test
+    void aMessageWithAMissingFieldIsRejected() {
+        assertThatThrownBy(() -> PeerCodec.decode(PeerCodec.encode(Map.of("feed", "a")), ResultFeed.Cursor.class))
+                .isInstanceOf(UncheckedIOException.class);
+    }
+}
