@@ -9,6 +9,7 @@ import io.quorate.analysis.StructureWarning;
 import io.quorate.model.Condition;
 import io.quorate.model.InstanceKey;
 import io.quorate.model.Member;
+import io.quorate.model.ServerStatus;
 import io.quorate.model.Thresholds;
 import io.quorate.readmodel.ClusterView;
 import java.io.IOException;
@@ -48,11 +49,26 @@ public final class FleetClusterJson {
         FleetJson.optional(
                 json, "primary", cluster.topology().primary().map(Member::key).map(InstanceKey::toString));
         json.writeBooleanField("recoversPrimary", recoversPrimary.test(cluster));
+        writeLeftBehind(json, cluster.leftBehind());
         json.writeFieldName("diagnoses");
         Json.writeArray(json, shown(cluster), (j, d) -> writeDiagnosis(j, d, cluster.refusal(d.key())));
         json.writeFieldName("members");
         FleetMemberJson members = new FleetMemberJson(thresholds, now);
         Json.writeArray(json, cluster.topology().members(), members::write);
+        json.writeEndObject();
+    }
+
+    private static void writeLeftBehind(JsonGenerator json, Optional<ServerStatus> status) throws IOException {
+        if (status.isEmpty()) {
+            json.writeNullField("leftBehind");
+            return;
+        }
+        json.writeObjectFieldStart("leftBehind");
+        json.writeStringField("primary", status.get().primary().toString());
+        json.writeStringField("state", status.get().state().name().toLowerCase(Locale.ROOT));
+        json.writeBooleanField(
+                "wasPrimary", status.get().key().equals(status.get().failed()));
+        json.writeBooleanField("isFenced", status.get().isFenced());
         json.writeEndObject();
     }
 

@@ -39,7 +39,8 @@ public record Settings(
         ConfiguredPolicy policy,
         Registering registering,
         Transport transport,
-        Optional<String> identity) {
+        Optional<String> identity,
+        WebUi webUi) {
 
     /** The status path under the prefix. */
     public static final String STATUS = "/api/status";
@@ -144,7 +145,8 @@ public record Settings(
                 policy,
                 registering,
                 other,
-                identity);
+                identity,
+                webUi);
     }
 
     public Services.Options forServices() {
@@ -170,7 +172,8 @@ public record Settings(
                 policy,
                 registering,
                 transport,
-                identity);
+                identity,
+                webUi);
     }
 
     /** @param name as {@link #identity()} */
@@ -188,7 +191,8 @@ public record Settings(
                 policy,
                 registering,
                 transport,
-                Optional.of(name));
+                Optional.of(name),
+                webUi);
     }
 
     /** @param prefix as {@link #urlPrefix()} */
@@ -206,7 +210,8 @@ public record Settings(
                 policy,
                 registering,
                 transport,
-                identity);
+                identity,
+                webUi);
     }
 
     /** Everything at its default, on this port of the loopback interface. */
@@ -224,6 +229,15 @@ public record Settings(
                 ConfiguredPolicy.DEFAULT,
                 Registering.DEFAULT,
                 Transport.PLAIN,
-                Optional.empty());
+                Optional.empty(),
+                new WebUi("", ""));
     }
+
+    /**
+     * Display settings of the web UI; empty when not set.
+     *
+     * @param message {@code WebMessage}
+     * @param hiddenHostText {@code RemoveTextFromHostnameDisplay}
+     */
+    public record WebUi(String message, String hiddenHostText) {}
 }

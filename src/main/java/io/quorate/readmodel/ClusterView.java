@@ -5,6 +5,7 @@ import io.quorate.analysis.Diagnosis;
 import io.quorate.model.Annotations;
 import io.quorate.model.InstanceKey;
 import io.quorate.model.Member;
+import io.quorate.model.ServerStatus;
 import io.quorate.model.Topology;
 import java.util.Collections;
 import java.util.List;
@@ -41,12 +42,18 @@ public final class ClusterView {
      * @param id empty while nobody has written down which cluster it is
      * @param dispute the alias it does not get; empty where it has what it claims
      * @param settings what was set for it alone
+     * @param rootStatus the status that a recovery gave to the topology's root
      */
     record Naming(
-            Optional<String> id, String alias, Optional<AliasDispute> dispute, SortedMap<String, String> settings) {
+            Optional<String> id,
+            String alias,
+            Optional<AliasDispute> dispute,
+            SortedMap<String, String> settings,
+            Optional<ServerStatus> rootStatus) {
 
         static Naming by(String alias) {
-            return new Naming(Optional.empty(), alias, Optional.empty(), Collections.emptySortedMap());
+            return new Naming(
+                    Optional.empty(), alias, Optional.empty(), Collections.emptySortedMap(), Optional.empty());
         }
     }
 
@@ -87,6 +94,17 @@ public final class ClusterView {
     /** What was set for it alone, by name; as texts, which the policies understand. */
     public SortedMap<String, String> settings() {
         return naming.settings();
+    }
+
+    /**
+     * The status of the root, if this topology is a former primary or lost replica that belongs to the cluster of {@link
+     * ServerStatus#primary()}. Empty once it has a cluster ID of its own.
+     */
+    public Optional<ServerStatus> leftBehind() {
+        return naming.rootStatus()
+                .filter(status -> status.isLeftBehind()
+                        && id().isEmpty()
+                        && member(status.primary()).isEmpty());
     }
 
     Naming naming() {

@@ -27,7 +27,8 @@ final class HistoryEvents {
             tellHistory(before.recoveries(), state.recoveries());
         }
         if (!Identity.same(before.notes(), state.notes())
-                || !state.clusters().downtimesChangedSince(before.clusters()).isEmpty()) {
+                || !Identity.same(before.clusters(), state.clusters())
+                || !before.recoveries().statuses().equals(state.recoveries().statuses())) {
             listener.accept(new FleetEvent.NotesChanged());
         }
     }

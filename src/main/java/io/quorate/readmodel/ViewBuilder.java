@@ -2,6 +2,7 @@ package io.quorate.readmodel;
 
 import io.quorate.model.InstanceKey;
 import io.quorate.model.Member;
+import io.quorate.model.ServerStatus;
 import io.quorate.statemachine.ClusterBook;
 import io.quorate.statemachine.ClusterState;
 import io.quorate.statemachine.RecoveryHistory;
@@ -150,18 +151,19 @@ final class ViewBuilder {
         Optional<String> id = book.named(name).map(ClusterBook.Entry::id);
         SortedMap<String, String> settings =
                 book.of(name).map(ClusterBook.Entry::settings).orElse(Collections.emptySortedMap());
+        Optional<ServerStatus> root = InstanceKey.parse(name).flatMap(statuses::of);
         ClusterNaming.Claim claim = claims.get(name);
         if (claim == null) {
-            return new ClusterView.Naming(id, naming.byPattern(name), Optional.empty(), settings);
+            return new ClusterView.Naming(id, naming.byPattern(name), Optional.empty(), settings, root);
         }
         ClusterNaming.Claim owner = owners.getOrDefault(claim.alias(), claim);
         if (claim.equals(owner)) {
-            return new ClusterView.Naming(id, claim.alias(), Optional.empty(), settings);
+            return new ClusterView.Naming(id, claim.alias(), Optional.empty(), settings, root);
         }
         Optional<AliasDispute> dispute = areTwo(name, owner.clusterName(), book)
                 ? Optional.of(new AliasDispute(claim.alias(), owner.clusterName()))
                 : Optional.empty();
-        return new ClusterView.Naming(id, naming.byPattern(name), dispute, settings);
+        return new ClusterView.Naming(id, naming.byPattern(name), dispute, settings, root);
     }
 
     /** A cluster that is just changing its head looks like two, of which one has the alias. */

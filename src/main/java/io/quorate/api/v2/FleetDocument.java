@@ -43,6 +43,10 @@ public record FleetDocument(
             String domain,
             @Says("Null when there is none.") Optional<String> primary,
             boolean recoversPrimary,
+
+            @Says("Null unless a recovery separated these servers from their cluster.")
+            Optional<FleetLeftBehind> leftBehind,
+
             @Says("The most urgent first.") List<FleetDiagnosis> diagnoses,
             List<FleetMember> members) {}
 
@@ -111,4 +115,16 @@ public record FleetDocument(
             String owner,
             String reason,
             @Says("Null when it has no end.") Optional<Instant> until) {}
+
+    /** The status of a former primary or lost replica. */
+    @Says("The status of a former primary or lost replica.")
+    public record FleetLeftBehind(
+            @Says("The current primary of the cluster that it belongs to.")
+            String primary,
+
+            @Says("fence_pending, fenced, unverified or lost.")
+            String state,
+
+            boolean wasPrimary,
+            boolean isFenced) {}
 }

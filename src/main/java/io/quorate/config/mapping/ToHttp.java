@@ -50,7 +50,8 @@ public final class ToHttp {
                         encryption(c),
                         c.get(HttpSecurityKeys.HTTP_MUTATIONS_BY_GET),
                         c.get(HttpSecurityKeys.HTTP_ALLOWED_ORIGINS)),
-                identity(c));
+                identity(c),
+                new Settings.WebUi(c.text("WebMessage"), c.text("RemoveTextFromHostnameDisplay")));
     }
 
     /** The host's name is the system's; one that has no domain is the same with and without it. */

@@ -21,6 +21,7 @@ import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Properties;
 import java.util.concurrent.ConcurrentHashMap;
 
 /**
@@ -64,6 +65,11 @@ final class StaticFiles {
         if (!path.get(0).equals("web")) {
             return ApiHandler.notFound();
         }
+        Optional<String> page = OrchestratorLinks.route(
+                path.subList(1, path.size()), request.getUri().rawQueryString().orElse(""));
+        if (page.isPresent()) {
+            return redirect("/#/" + page.get());
+        }
         String name = String.join("/", path.subList(1, path.size()));
         return isBookmark(name) ? toStart() : file(request, name);
     }
@@ -75,8 +81,12 @@ final class StaticFiles {
 
     /** Sends the browser to the page. */
     Answer toStart() {
+        return redirect("/");
+    }
+
+    private Answer redirect(String path) {
         return Answer.raw(
-                HttpResponse.create().withStatus(302).addHeader(RawHeader.create("Location", urlPrefix + "/")));
+                HttpResponse.create().withStatus(302).addHeader(RawHeader.create("Location", urlPrefix + path)));
     }
 
     private Answer file(HttpRequest request, String name) {
@@ -112,7 +122,7 @@ final class StaticFiles {
         if (type == null || name.contains("..") || name.contains("\\") || name.contains("//")) {
             return Optional.empty();
         }
-        try (InputStream in = StaticFiles.class.getResourceAsStream("/web/" + name)) {
+        try (InputStream in = StaticFiles.class.getResourceAsStream(resource(name))) {
             if (in == null) {
                 return Optional.empty();
             }
@@ -122,6 +132,23 @@ final class StaticFiles {
         } catch (IOException e) {
             throw new UncheckedIOException("reading /web/" + name + " from the class path", e);
         }
+    }
+
+    /** The layout library comes from its WebJar, whose paths contain the version. */
+    private static String resource(String name) throws IOException {
+        if (!name.equals("lib/d3-hierarchy.js")) {
+            return "/web/" + name;
+        }
+        Properties webJar = new Properties();
+        try (InputStream in =
+                StaticFiles.class.getResourceAsStream("/META-INF/maven/org.webjars.npm/d3-hierarchy/pom.properties")) {
+            if (in == null) {
+                throw new IOException("the d3-hierarchy WebJar is not on the class path");
+            }
+            webJar.load(in);
+        }
+        return "/META-INF/resources/webjars/d3-hierarchy/" + webJar.getProperty("version")
+                + "/dist/d3-hierarchy.min.js";
     }
 
     private static HttpResponse response(ContentType type, byte[] content, String tag) {

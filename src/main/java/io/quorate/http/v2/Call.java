@@ -33,6 +33,7 @@ public final class Call implements Requester {
     private final List<Pair<String, String>> query;
     private final byte[] body;
     private final String user;
+    private final boolean mayWrite;
     private final String id;
 
     /**
@@ -40,11 +41,19 @@ public final class Call implements Requester {
      * @param user empty when callers have no names
      * @param id of a change; empty for a read
      */
-    public Call(Endpoint endpoint, HttpRequest http, Map<String, String> path, byte[] body, String user, String id) {
+    public Call(
+            Endpoint endpoint,
+            HttpRequest http,
+            Map<String, String> path,
+            byte[] body,
+            String user,
+            boolean mayWrite,
+            String id) {
         this.http = http;
         this.path = path;
         this.body = body;
         this.user = user;
+        this.mayWrite = mayWrite;
         this.id = id;
         this.query = parsed(http);
         query.forEach(given -> check(endpoint, given.first(), given.second()));
@@ -150,6 +159,10 @@ public final class Call implements Requester {
     }
 
     @Override
+    public boolean mayWrite() {
+        return mayWrite;
+    }
+
     public String id() {
         return id;
     }

@@ -76,6 +76,7 @@ public final class EndpointAdapter {
                                 request.path(),
                                 body,
                                 request.caller().user(),
+                                request.caller().mayWrite(),
                                 request.id()))
                         .thenApply(reply -> endpoint.changes()
                                 ? told(changed(reply, request), reply, request, endpoint, body)

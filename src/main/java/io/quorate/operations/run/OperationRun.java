@@ -22,9 +22,13 @@ final class OperationRun {
 
     /** @param answer called once, in this actor */
     static Behavior<Command> create(
-            OperationRequest request, OperationServices workshop, Previews previews, Consumer<OperationReport> answer) {
+            OperationRequest request,
+            OperationServices workshop,
+            Previews previews,
+            OperationProgress progress,
+            Consumer<OperationReport> answer) {
         return Behaviors.setup(context -> Behaviors.withTimers(timers -> {
-            OperationWork work = new OperationWork(request, workshop, previews);
+            OperationWork work = new OperationWork(request, workshop, previews, progress);
             timers.startTimerWithFixedDelay(Renew.INSTANCE, ServerLocks.RENEWED_EVERY);
             context.pipeToSelf(work.run(), Done::new);
             return Behaviors.receive(Command.class)

@@ -8,6 +8,7 @@ import io.quorate.operations.executor.LeaderLease;
 import io.quorate.operations.executor.PlanExecutor;
 import io.quorate.operations.executor.ServerConnections;
 import io.quorate.operations.executor.StepGuard;
+import io.quorate.operations.executor.StepReport;
 import io.quorate.operations.plan.Concern;
 import io.quorate.operations.plan.OnOneServer;
 import io.quorate.operations.plan.Operation;
@@ -47,16 +48,18 @@ final class OperationWork {
     private final Operation operation;
     private final OperationServices with;
     private final Previews previews;
+    private final OperationProgress progress;
     private final LeaderLease tenure;
     private final ServerLocks locks;
     private final ServerConnections lines;
     private final OnceOnly once;
 
-    OperationWork(OperationRequest request, OperationServices with, Previews previews) {
+    OperationWork(OperationRequest request, OperationServices with, Previews previews, OperationProgress progress) {
         this.request = request;
         this.operation = request.operation();
         this.with = with;
         this.previews = previews;
+        this.progress = progress;
         this.tenure = LeaderLease.now(with.log());
         this.locks = new ServerLocks(with.log(), with.clock());
         this.lines = new ServerConnections(with.gateways());
@@ -216,16 +219,18 @@ final class OperationWork {
         StepGuard fence = tenure.and(locks).and(new RecoveryWatch(with.log(), fresh));
         ReturnToService service = new ReturnToService(with.log(), with.clock());
         return service.before(ready.plan(), operation)
-                .thenCompose(released -> new PlanExecutor(
-                                lines, with.operationIo(), with.clock(), new TagDiary(with, fresh))
-                        .run(
-                                ready.plan(),
-                                fence,
-                                step -> LOG.info("operation [{}] {}", operation.name(), step.describe())))
+                .thenCompose(
+                        released -> new PlanExecutor(lines, with.operationIo(), with.clock(), new TagDiary(with, fresh))
+                                .run(ready.plan(), fence, this::onStep))
                 .thenApply(report -> new OperationReport.Ended(operation, ready.prediction(), report))
                 .thenCompose(ended -> new AliasHandOver(with).after(ended).thenApply(done -> ended))
                 .thenCompose(ended -> service.after(ended).thenApply(done -> ended))
                 .thenCompose(ended -> swapped(ended, fresh).handle((told, failure) -> ended));
+    }
+
+    private void onStep(StepReport step) {
+        LOG.info("operation [{}] {}", operation.name(), step.describe());
+        request.requestId().ifPresent(id -> progress.add(id, step));
     }
 
     private CompletionStage<?> swapped(OperationReport.Ended ended, Topology before) {

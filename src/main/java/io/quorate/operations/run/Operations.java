@@ -7,6 +7,7 @@ import akka.actor.typed.javadsl.AbstractBehavior;
 import akka.actor.typed.javadsl.ActorContext;
 import akka.actor.typed.javadsl.Behaviors;
 import akka.actor.typed.javadsl.Receive;
+import io.quorate.operations.executor.StepReport;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -26,6 +27,9 @@ public final class Operations extends AbstractBehavior<Operations.Command> {
     /** Carry this out; answered when it is over, whatever came of it. */
     public record Run(OperationRequest request, ActorRef<OperationReport> replyTo) implements Command {}
 
+    /** Asks for the finished steps of an operation. */
+    public record GetProgress(String requestId, ActorRef<List<StepReport>> replyTo) implements Command {}
+
     private record Over(String requestId, OperationReport report) implements Command {}
 
     /** Those who wait for an operation that is being carried out. */
@@ -33,6 +37,7 @@ public final class Operations extends AbstractBehavior<Operations.Command> {
 
     private final OperationServices workshop;
     private final Previews previews = new Previews();
+    private final OperationProgress progress = new OperationProgress();
     private final Map<String, Waiting> waiting = new HashMap<>();
     private long begun;
 
@@ -52,6 +57,7 @@ public final class Operations extends AbstractBehavior<Operations.Command> {
         return newReceiveBuilder()
                 .onMessage(Run.class, this::onRun)
                 .onMessage(Over.class, this::onOver)
+                .onMessage(GetProgress.class, this::onGetProgress)
                 .build();
     }
 
@@ -83,7 +89,7 @@ public final class Operations extends AbstractBehavior<Operations.Command> {
         // Not restarted when it fails: nobody knows how far it had got.
         getContext()
                 .spawn(
-                        OperationRun.create(request, workshop, previews, answer),
+                        OperationRun.create(request, workshop, previews, progress, answer),
                         "operation-" + ++begun + "-" + request.operation().name());
     }
 
@@ -92,6 +98,11 @@ public final class Operations extends AbstractBehavior<Operations.Command> {
         if (done != null) {
             done.askers().forEach(asker -> asker.tell(over.report()));
         }
+        return this;
+    }
+
+    private Behavior<Command> onGetProgress(GetProgress get) {
+        get.replyTo().tell(progress.of(get.requestId()));
         return this;
     }
 }

@@ -3,6 +3,7 @@ package io.quorate.service.local;
 import akka.actor.typed.ActorRef;
 import akka.actor.typed.ActorSystem;
 import akka.actor.typed.javadsl.AskPattern;
+import io.quorate.operations.executor.StepReport;
 import io.quorate.operations.plan.OperationPolicy;
 import io.quorate.operations.query.ServerQueries;
 import io.quorate.operations.run.OperationReport;
@@ -10,6 +11,7 @@ import io.quorate.operations.run.OperationRequest;
 import io.quorate.operations.run.Operations;
 import io.quorate.service.port.OperationCommands;
 import java.time.Duration;
+import java.util.List;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Supplier;
 
@@ -35,6 +37,15 @@ public record OperatorOperations(
                 operations,
                 (ActorRef<OperationReport> replyTo) -> new Operations.Run(request, replyTo),
                 PATIENCE,
+                system.scheduler());
+    }
+
+    @Override
+    public CompletionStage<List<StepReport>> progress(String requestId) {
+        return AskPattern.ask(
+                operations,
+                (ActorRef<List<StepReport>> replyTo) -> new Operations.GetProgress(requestId, replyTo),
+                Duration.ofSeconds(10),
                 system.scheduler());
     }
 }

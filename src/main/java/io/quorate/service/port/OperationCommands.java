@@ -1,11 +1,13 @@
 package io.quorate.service.port;
 
+import io.quorate.operations.executor.StepReport;
 import io.quorate.operations.plan.OperationPolicy;
 import io.quorate.operations.plan.Planned.Refusal;
 import io.quorate.operations.plan.RefusalCode;
 import io.quorate.operations.query.ServerQueries;
 import io.quorate.operations.run.OperationReport;
 import io.quorate.operations.run.OperationRequest;
+import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 
@@ -40,4 +42,9 @@ public interface OperationCommands {
 
     /** What only the servers themselves can tell. */
     ServerQueries questions();
+
+    /** The finished steps of a recent operation on this node; empty if the request ID is unknown. */
+    default CompletionStage<List<StepReport>> progress(String requestId) {
+        return CompletableFuture.completedFuture(List.of());
+    }
 }

@@ -78,7 +78,7 @@ class OperationWorkTest {
     }
 
     private OperationReport run(OperationRequest request) {
-        return new OperationWork(request, workshop, previews)
+        return new OperationWork(request, workshop, previews, new OperationProgress())
                 .run()
                 .toCompletableFuture()
                 .join();

@@ -50,6 +50,8 @@ public final class Resources {
         all.addAll(new HostnameResource(ports, fleet).endpoints());
         all.addAll(new PoolResource(fleet, services.pools()).endpoints());
         all.addAll(new AuditResource(fleet, ports.log()).endpoints());
+        all.addAll(new SessionResource(settings.webUi(), ports).endpoints());
+        all.addAll(new OperationProgressResource(ports.operations()).endpoints());
         all.addAll(new NodeResource(ports, fleet).endpoints());
         all.addAll(Elsewhere.endpoints(ports.seat().isPresent()));
         all.addAll(new SelfDescription(all, settings, ports.readModel().node().version()).endpoints());

@@ -1,0 +1,21 @@
+package io.quorate.http.v2.resources;
+
+import io.quorate.api.v2.OperationProgressDocument;
+import io.quorate.http.v2.Endpoint;
+import io.quorate.http.v2.Reply;
+import io.quorate.service.port.OperationCommands;
+import java.util.List;
+
+/** Reports the steps of an operation while its request is still open. */
+record OperationProgressResource(OperationCommands operations) {
+
+    List<Endpoint> endpoints() {
+        return List.of(Endpoint.get(
+                        "operations/:id/progress",
+                        "The finished steps of the operation with this request ID; use consistency=leader")
+                .answers(OperationProgressDocument.class)
+                .asks(call -> operations
+                        .progress(call.path("id"))
+                        .thenApply(steps -> Reply.of(OperationProgressDocument.of(steps)))));
+    }
+}
