@@ -1,7 +1,10 @@
 /** What a person can do on the page. */
+import { findServer } from "./clusters.js";
+import { Dialogs } from "./commands/dialogs.js";
+import { applyMessages } from "./fleet.js";
 import { applyTheme, nextTheme } from "./theme.js";
 
-export function createActions(store, stream, apiV1) {
+export function createActions(store, stream, resources) {
     const toggled = (set, value) => {
         const next = new Set(set);
         if (!next.delete(value)) {
@@ -9,12 +12,30 @@ export function createActions(store, stream, apiV1) {
         }
         return next;
     };
-    const acknowledging = (change) =>
-        store.update((state) => ({ acknowledging: { ...state.acknowledging, ...change } }));
+    const refresh = () => {
+        resources.invalidate();
+        stream.reload();
+    };
+    const report = (kind, text) =>
+        store.update((state) => ({
+            ...applyMessages(state, [{ type: "log", value: { kind, text, cluster: "", isSerious: true } }]),
+            failure: kind === "ok" ? state.failure : text,
+        }));
+    const dialogs = new Dialogs(store, refresh, report);
     return {
+        dialogs,
+        load: (path, refreshMs) => resources.load(path, refreshMs),
+        serverMenu: (key) => {
+            const found = findServer(store.get(), key);
+            if (found) {
+                dialogs.menu(found.cluster, found.server);
+            }
+        },
+        dismissFailure: () => store.update(() => ({ failure: "" })),
+        filterServers: (text) => store.update(() => ({ serverFilter: text })),
+        selectGroup: (id) => store.update((state) => ({ group: state.group === id ? "" : id })),
         search: (text) => store.update(() => ({ search: text })),
         toggleHealth: (word) => store.update((state) => ({ healths: toggled(state.healths, word) })),
-        toggleDetails: (key) => store.update((state) => ({ opened: toggled(state.opened, key) })),
         toggleLog: () => store.update((state) => ({ logOpen: !state.logOpen })),
         focusRow: (key) => store.update(() => ({ focusedRow: key })),
         fold: (key) => store.update((state) => ({ folded: new Set(state.folded).add(key) })),
@@ -33,30 +54,6 @@ export function createActions(store, stream, apiV1) {
                 applyTheme(theme);
                 return { theme };
             }),
-        showAll: () => store.update(() => ({ route: { cluster: "" }, shownKeys: [] })),
         retryNow: () => stream.retryNow(),
-        beginAcknowledge: (uid) => acknowledging({ uid, comment: "", busy: false, error: "" }),
-        commentAcknowledge: (comment) => acknowledging({ comment }),
-        cancelAcknowledge: () => acknowledging({ uid: "", error: "" }),
-        acknowledge: async (uid) => {
-            const { comment } = store.get().acknowledging;
-            acknowledging({ busy: true, error: "" });
-            try {
-                await postAcknowledgement(apiV1, uid, comment.trim());
-                acknowledging({ uid: "", busy: false });
-                await stream.reload();
-            } catch (e) {
-                acknowledging({ busy: false, error: `Not acknowledged: ${e.message}` });
-            }
-        },
     };
-}
-
-async function postAcknowledgement(apiV1, uid, comment) {
-    const address = `${apiV1}ack-recovery/uid/${encodeURIComponent(uid)}?comment=${encodeURIComponent(comment)}`;
-    const response = await fetch(address, { method: "POST", headers: { Accept: "application/json" } });
-    const answer = await response.json().catch(() => null);
-    if (!response.ok || answer?.Code === "ERROR") {
-        throw new Error(answer?.Message ?? `the server answered ${response.status}`);
-    }
 }

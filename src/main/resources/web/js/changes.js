@@ -1,5 +1,5 @@
 /** What happened between two views of the fleet, told in sentences for the event log. Pure. */
-import { clusterHealth, serverHealth } from "./health.js";
+import { clusterHealth, HEALTH_WORDS, serverHealth } from "./health.js";
 
 /**
  * Entries { kind, text, cluster, isSerious }. The kind is a health word or "info".
@@ -15,13 +15,13 @@ export function clusterChanges(before, after, running, isElsewhere) {
     const was = clusterHealth(before, running);
     const is = clusterHealth(after, running);
     const entries = [];
-    if (was.word !== is.word && is.word !== "recovering") {
-        const text = is.word === "ok" ? `is OK: ${is.reason}` : `is ${is.word}: ${is.reason}`;
+    if (was.word !== is.word && !after.leftBehind && is.word !== "recovering") {
+        const text = `${HEALTH_WORDS[is.word]}: ${is.reason}`;
         entries.push({ kind: is.word, text, isSerious: is.word === "failing" });
     }
     if (before.primary !== after.primary && after.primary !== null) {
-        const text = before.primary ? `has the primary ${after.primary}, no longer ${before.primary}` : null;
-        entries.push({ kind: "info", text: text ?? `has the primary ${after.primary}`, isSerious: true });
+        const text = before.primary ? `primary changed from ${before.primary} to ${after.primary}` : null;
+        entries.push({ kind: "info", text: text ?? `primary is ${after.primary}`, isSerious: true });
     }
     const known = new Map(before.servers.map((s) => [s.key, s]));
     after.servers.forEach((server) => entries.push(...serverChanges(known.get(server.key) ?? null, server)));
@@ -46,22 +46,22 @@ function serverChanges(before, after) {
         tellReplication(before, after, add);
     }
     if (before.above !== after.above) {
-        add("info", after.above === null ? "has no source any more" : `replicates from ${after.above}`);
+        add("info", after.above === null ? "no longer has a source" : `replicates from ${after.above}`);
     }
     if (before.readOnly !== after.readOnly && before.readOnly !== null && after.readOnly !== null) {
         add("info", after.readOnly ? "is read-only now" : "is writable now");
     }
     if ((before.downtime === null) !== (after.downtime === null)) {
-        add("info", after.downtime ? `is in downtime: ${after.downtime.reason}` : "is out of its downtime");
+        add("info", after.downtime ? `is in downtime: ${after.downtime.reason}` : "is no longer in downtime");
     }
     return entries;
 }
 
 function tellReachability(server, add) {
     if (server.reachable === true) {
-        add(serverHealth(server), "answers");
+        add(serverHealth(server), "is reachable");
     } else if (server.reachable === false) {
-        add("failing", `does not answer${server.failure ? `: ${server.failure}` : ""}`);
+        add("failing", `is unreachable${server.failure ? `: ${server.failure}` : ""}`);
     }
 }
 
@@ -71,7 +71,7 @@ function tellReplication(before, after, add) {
     if (ran !== runs && runs !== "none") {
         add(
             runs === "replicating" ? "ok" : "warning",
-            runs === "replicating" ? "replicates" : `does not replicate (${runs})`,
+            runs === "replicating" ? "is replicating" : `is not replicating (${runs})`,
         );
     }
     if (!before.hasErrantGtids && after.hasErrantGtids) {

@@ -5,7 +5,7 @@
  */
 
 const SVG = "http://www.w3.org/2000/svg";
-const IN_SVG = new Set(["svg", "use"]);
+const IN_SVG = new Set(["svg", "use", "path", "title"]);
 const GLIDE_LIMIT = 200;
 const still = matchMedia("(prefers-reduced-motion: reduce)");
 
@@ -174,12 +174,14 @@ function setProp(el, name, value, before) {
         el[name] = value ?? null;
     } else if (name === "style") {
         Object.entries(value ?? {}).forEach(([property, text]) => el.style.setProperty(property, text));
-    } else if (name === "value") {
+    } else if (name === "defaultValue") {
+        el.defaultValue = value ?? "";
+    } else if (name === "value" && el.tagName === "INPUT") {
         if (el.value !== value) {
             el.value = value ?? "";
         }
     } else if (name === "takesFocus") {
-        focusTaker = el;
+        focusTaker = value ? el : focusTaker;
     } else if (name === "flash") {
         if (before !== undefined && value !== undefined) {
             flash(el);

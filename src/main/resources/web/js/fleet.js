@@ -29,54 +29,6 @@ export function recoveriesOf(state, cluster) {
     return [...state.recoveries.values()].filter((r) => concerns(r, cluster)).sort((a, b) => b.startedAt - a.startedAt);
 }
 
-/**
- * The cluster the address asks for: by name, by alias, or the one most of its servers have gone to. An address that
- * asks for none shows the only cluster there is.
- */
-export function shownCluster(state) {
-    const wanted = state.route.cluster;
-    if (wanted === "") {
-        const all = [...state.clusters.values()];
-        return all.length === 1 ? all[0] : heirOf(all, state.shownKeys);
-    }
-    const byName = state.clusters.get(wanted);
-    if (byName) {
-        return byName;
-    }
-    const all = [...state.clusters.values()];
-    return all.find((c) => c.alias === wanted) ?? heirOf(all, state.shownKeys);
-}
-
-/** A failover renames a cluster (it is named after its primary): its heir has most of its servers. */
-function heirOf(clusters, keys) {
-    const wanted = new Set(keys);
-    let heir = null;
-    let most = 0;
-    for (const cluster of wanted.size > 0 ? clusters : []) {
-        const shared = cluster.servers.filter((s) => wanted.has(s.key)).length;
-        if (shared > most) {
-            most = shared;
-            heir = cluster;
-        }
-    }
-    return heir;
-}
-
-/** Servers that the newest repair of this cluster left behind and that now stand elsewhere. */
-export function leftBehind(state, cluster) {
-    const repair = recoveriesOf(state, cluster).find((r) => r.successful);
-    if (!repair) {
-        return { repair: null, servers: [] };
-    }
-    const here = new Set(cluster.servers.map((s) => s.key));
-    const lost = new Set([repair.failed, ...repair.lostReplicas].filter((key) => !here.has(key)));
-    const servers = [];
-    for (const other of lost.size > 0 ? state.clusters.values() : []) {
-        servers.push(...other.servers.filter((s) => lost.has(s.key)));
-    }
-    return { repair, servers };
-}
-
 /** Applies a batch of messages { type, value } in order. */
 export function applyMessages(state, messages) {
     const next = {
@@ -115,9 +67,14 @@ const APPLY = {
 
     gone(state, name, entries) {
         const gone = state.clusters.get(name);
-        if (gone) {
-            state.clusters.delete(name);
-            entries.push({ kind: "info", cluster: gone.alias || name, text: "is gone", isSerious: false });
+        state.clusters.delete(name);
+        if (gone && !gone.leftBehind) {
+            entries.push({
+                kind: "info",
+                cluster: gone.alias || name,
+                text: "is no longer listed under this name",
+                isSerious: false,
+            });
         }
     },
 
@@ -133,6 +90,9 @@ const APPLY = {
 
     recovery(state, recovery, entries) {
         const before = state.recoveries.get(recovery.uid) ?? null;
+        if (before?.endedAt) {
+            return; // A snapshot has overtaken this event.
+        }
         const steps = recovery.steps.length > 0 ? recovery.steps : (before?.steps ?? []);
         const merged = { ...recovery, steps };
         state.recoveries.set(recovery.uid, merged);
@@ -151,7 +111,7 @@ const APPLY = {
 
     leader(state, leader, entries) {
         if (state.leadership?.leader !== leader) {
-            const text = leader ? `${leader} leads` : "No node leads";
+            const text = leader ? `${leader} is the leader` : "There is no leader";
             entries.push({ kind: leader ? "info" : "warning", cluster: "", text, isSerious: true });
         }
         state.leadership = { leader, isLeader: leader !== null && leader === state.node?.name };
@@ -222,28 +182,6 @@ export function endSentence(recovery) {
         return `recovery of ${recovery.failed} failed${recovery.errors[0] ? `: ${recovery.errors[0]}` : ""}`;
     }
     return recovery.successor
-        ? `${recovery.successor} took the place of ${recovery.failed}`
-        : `recovery of ${recovery.failed} ended well`;
-}
-
-/**
- * Where the servers of the shown cluster went when a recovery that ended under our eyes made another server its
- * primary and its cluster bears another name since; null when there is nothing to follow.
- */
-export function followSuccessor(state) {
-    const shown = shownCluster(state);
-    if (!shown || state.route.cluster === "") {
-        return null;
-    }
-    for (const recovery of state.recoveries.values()) {
-        const isNew = recovery.endedAt !== null && recovery.endedAt > state.openedAt;
-        if (isNew && recovery.successful && recovery.successor !== null && recovery.cluster === shown.name) {
-            const here = shown.servers.some((s) => s.key === recovery.successor);
-            const heir = here ? null : [...state.clusters.values()].find((c) => c.primary === recovery.successor);
-            if (heir && heir !== shown) {
-                return heir;
-            }
-        }
-    }
-    return null;
+        ? `${recovery.successor} replaced ${recovery.failed}`
+        : `recovery of ${recovery.failed} succeeded`;
 }

@@ -1,4 +1,4 @@
-/** Numbers and times as people read them. All functions are pure; the browser's own time zone is used. */
+/** Numbers and times as people read them. The browser's own time zone is used. */
 
 /** A span measured exactly: "612 ms", "1.24 s", "2 min 3 s". */
 export function span(ms) {
@@ -65,4 +65,36 @@ export function count(number, one, many) {
 export function hostAndPort(key) {
     const colon = key.lastIndexOf(":");
     return colon < 0 ? [key, ""] : [key.slice(0, colon), key.slice(colon)];
+}
+
+let hiddenHostText = "";
+
+/** Sets RemoveTextFromHostnameDisplay. */
+export function setHiddenHostText(text) {
+    hiddenHostText = text;
+}
+
+/** A server's key for display. */
+export function shortName(key) {
+    const [host, port] = hostAndPort(key);
+    return (host.replace(hiddenHostText, "") || host) + port;
+}
+
+/** The alias, or the shortened name of a cluster without one. */
+export function clusterTitle({ alias, name }) {
+    return alias && alias !== name ? alias : shortName(name);
+}
+
+/** Capitalises a leading plain word; host names and commands stay as they are. */
+export function sentence(text) {
+    return text.replace(/^[a-z](?=[a-z]* )/, (letter) => letter.toUpperCase());
+}
+
+export const byName = new Intl.Collator("en", { numeric: true }).compare;
+
+/** Converts the UTC instants in a message to the browser's time zone. */
+export function inOwnTime(text) {
+    return text.replace(/\d{4}-\d\d-\d\dT\d\d:\d\d:[\d.]+Z/g, (instant) =>
+        Number.isNaN(Date.parse(instant)) ? instant : moment(Date.parse(instant), Date.now()),
+    );
 }

@@ -4,7 +4,7 @@
  * The server's own judgement (diagnoses, problems) is shown where there is one; what follows here only puts it into
  * order and words.
  */
-import { count, seconds } from "./format.js";
+import { count, seconds, shortName } from "./format.js";
 
 /** Worst first: the order of the list of clusters. */
 export const HEALTHS = ["failing", "recovering", "warning", "unknown", "ok"];
@@ -18,9 +18,9 @@ export const HEALTH_WORDS = {
 };
 
 const PROBLEM_WORDS = {
-    last_check_invalid: "does not answer",
-    not_recently_checked: "was not checked recently",
-    not_replicating: "does not replicate",
+    last_check_invalid: "is unreachable",
+    not_recently_checked: "has not been probed recently",
+    not_replicating: "is not replicating",
     replication_lag: "lags",
     errant_gtid: "has errant transactions",
     group_replication_member_not_online: "is not online in its group",
@@ -57,22 +57,11 @@ export function clusterHealth(cluster, running) {
         return { word: "recovering", reason: last || `Recovery of ${running.failed}`, action: "", evidence: [] };
     }
     const diagnosis = worstDiagnosis(cluster);
-    const judged = judge(cluster, diagnosis);
-    const isWorse = cluster.health !== null && HEALTHS.indexOf(cluster.health) < HEALTHS.indexOf(judged.word);
     return {
-        word: isWorse ? cluster.health : judged.word,
-        reason: isWorse ? toldReason(cluster, judged) : judged.reason,
+        ...describe(cluster, diagnosis),
         action: diagnosis?.action ?? "",
         evidence: diagnosis?.evidence ?? [],
     };
-}
-
-/** The node thinks worse of it than what is shown here explains. */
-function toldReason(cluster, judged) {
-    if (cluster.primary === null) {
-        return "No primary is known";
-    }
-    return judged.word === "ok" ? "The node reports a problem" : judged.reason;
 }
 
 /** The diagnosis that decides: a downtimed one does not, and a notice about the structure is only told. */
@@ -81,53 +70,52 @@ function worstDiagnosis(cluster) {
     return counted.find((d) => d.severity === "critical") ?? counted.find((d) => d.severity === "warning") ?? null;
 }
 
-function judge(cluster, diagnosis) {
+/** The node's verdict with a reason. A cluster is not shown as OK if its primary is unreachable or a server is left behind. */
+function describe(cluster, diagnosis) {
+    const word = cluster.health ?? "unknown";
+    const primary = cluster.servers.find((s) => s.key === cluster.primary);
     if (diagnosis !== null) {
-        const word = diagnosis.severity === "critical" ? "failing" : "warning";
         return { word, reason: diagnosis.sentence || diagnosis.code };
     }
-    if (cluster.servers.length === 0 || cluster.servers.every((s) => s.reachable === null)) {
-        return { word: "unknown", reason: "No server was probed yet" };
+    if (cluster.servers.every((s) => s.reachable === null)) {
+        return { word: "unknown", reason: "No server has been probed yet" };
     }
-    const counted = cluster.servers.filter((s) => !isExcused(s));
-    const primary = counted.find((s) => s.key === cluster.primary);
-    if (primary && primary.reachable === false) {
-        return { word: "failing", reason: `The primary ${primary.key} does not answer` };
+    if (!primary) {
+        return { word, reason: "No primary is known" };
     }
-    if (counted.length === 0) {
-        const who = cluster.servers.length === 1 ? "Its server is" : "All its servers are";
-        return { word: "ok", reason: `${who} in downtime or maintenance` };
+    const notOk = word === "ok" ? "warning" : word;
+    if (primary.reachable === false) {
+        const excuse = primary.downtime ? " and in downtime" : "";
+        return { word: notOk, reason: `The primary ${shortName(primary.key)} is unreachable${excuse}` };
     }
-    const troubled = counted.filter((s) => serverHealth(s) !== "ok");
-    return troubled.length === 0 ? allWell(cluster) : { word: "warning", reason: troubleSentence(troubled) };
-}
-
-function allWell(cluster) {
-    const replicas = cluster.servers.filter((s) => s.replication !== null && !isExcused(s)).length;
+    const [first, ...others] = cluster.servers.filter((s) => s.leftBehind || (!s.downtime && serverHealth(s) !== "ok"));
+    if (first) {
+        const trouble = first.leftBehind ? "has not rejoined after the recovery" : serverTrouble(first);
+        const more =
+            others.length > 0 ? `; ${count(others.length, "other server has", "other servers have")} problems` : "";
+        return { word: notOk, reason: `${shortName(first.key)} ${trouble}${more}` };
+    }
+    const replicas = cluster.servers.filter((s) => s.replication !== null);
+    const running = replicas.filter((s) => s.reachable && s.replication.isReplicating).length;
     const excused = cluster.servers.filter(isExcused).length;
-    const well =
-        { 0: "Answers; no replicas", 1: "Its replica replicates", 2: "Both replicas replicate" }[replicas] ??
-        `All ${replicas} replicas replicate`;
-    return { word: "ok", reason: excused === 0 ? well : `${well}; ${excused} more in downtime or maintenance` };
-}
-
-function troubleSentence(troubled) {
-    const [first, ...others] = troubled;
-    const more = others.length === 0 ? "" : `; ${count(others.length, "other server", "other servers")} in trouble`;
-    return `${first.key} ${serverTrouble(first)}${more}`;
+    const summary =
+        replicas.length > 0
+            ? `${running} of ${count(replicas.length, "replica", "replicas")} replicating`
+            : "The primary is reachable";
+    return { word, reason: excused > 0 ? `${summary}; ${excused} in downtime or maintenance` : summary };
 }
 
 /** What is wrong with a server, as the end of a sentence that begins with its name. */
 export function serverTrouble(server) {
     const link = server.replication;
     if (server.reachable === false) {
-        return "does not answer";
+        return "is unreachable";
     }
     if (server.reachable === null) {
-        return "was not reached yet";
+        return "has not been probed yet";
     }
     if (link !== null && !link.isReplicating) {
-        return "does not replicate";
+        return "is not replicating";
     }
     if (server.problems.includes("replication_lag") && link?.lagSeconds !== null && link !== null) {
         return `lags ${seconds(link.lagSeconds)}`;

@@ -1,32 +1,52 @@
-/** Wires the parts: events change the store, the store is drawn, people's actions change the store. */
+/** Wiring: events and user actions update the store, and each update schedules a render. */
 import { createActions } from "./actions.js";
-import { renderer } from "./dom.js";
-import { applyMessages, followSuccessor, leftBehind, shownCluster } from "./fleet.js";
-import { watchOpenServers } from "./instance.js";
-import { watchReadiness } from "./readiness.js";
-import { clusterHref, parseRoute } from "./route.js";
+import { findCluster, listedClusters } from "./clusters.js";
+import { h, renderer } from "./dom.js";
+import { enableDragging } from "./drag.js";
+import { applyMessages } from "./fleet.js";
+import { setHiddenHostText } from "./format.js";
+import { enableShortcuts } from "./keyboard.js";
+import { Resources } from "./resources.js";
+import { parseRoute } from "./route.js";
 import { createStore, initialState } from "./store.js";
 import { Stream } from "./stream.js";
 import { storedTheme } from "./theme.js";
+import { dialogContent } from "./views/dialog.js";
 import { page } from "./views/page.js";
 
 const TICK_MS = 1000;
 const BUSY_TICK_MS = 100;
+const SESSION_REFRESH_MS = 10_000;
 
 const store = createStore({ ...initialState(), theme: storedTheme(), route: parseRoute(location.hash) });
+const resources = new Resources(schedule);
 const stream = new Stream("api/v2/", {
-    onMessages: (messages) => store.update((state) => applyMessages({ ...state, now: Date.now() }, messages)),
+    onMessages: (messages) => {
+        store.update((state) => applyMessages({ ...state, now: Date.now() }, messages));
+        if (messages.some(({ type }) => ["detection", "recovery", "leader"].includes(type))) {
+            resources.invalidate();
+        }
+        // With log format 1, no event reports the servers that a recovery left behind.
+        if (messages.some(({ type, value }) => type === "recovery" && value.endedAt !== null)) {
+            stream.reload();
+        }
+    },
     onConnection: (change) => store.update((state) => ({ connection: { ...state.connection, ...change } })),
     onServerTime: (now) => store.update(() => ({ clockOffset: now - Date.now() })),
 });
-const actions = createActions(store, stream, "api/");
-const render = renderer(document.getElementById("page"));
+const actions = createActions(store, stream, resources);
+const modal = document.querySelector("dialog");
+const renderPage = renderer(document.getElementById("page"));
+const renderDialog = renderer(modal);
 const announcer = document.getElementById("announcer");
 
 let frame = 0;
-let announced = "";
+let ticker = 0;
+let hasPainted = false;
+/** Keeps the cluster on screen while a failover moves its alias. */
+let lastShown = "";
 
-/** One drawing per frame, however much changed; a timer stands in where a hidden page gets no frames. */
+/** Renders once per frame. A hidden page gets no frames, so it uses a timer. */
 function schedule() {
     if (frame === 0) {
         frame = document.hidden ? setTimeout(draw, 250) : requestAnimationFrame(draw);
@@ -34,58 +54,60 @@ function schedule() {
 }
 
 function draw() {
+    const session = resources.load("session", SESSION_REFRESH_MS).data;
+    store.update((state) => ({ session: session ?? state.session, now: Date.now() }));
     frame = 0;
     const state = store.get();
+    const isBusy = state.dialog?.phase === "running" || [...state.recoveries.values()].some((r) => r.endedAt === null);
+    clearTimeout(ticker);
+    ticker = setTimeout(schedule, isBusy ? BUSY_TICK_MS : TICK_MS);
+
+    setHiddenHostText(state.session.hiddenHostText);
     const shown = shownCluster(state);
-    render(page(state, shown, actions));
-    document.title = titleOf(state, shown);
-    if (state.announcement !== announced) {
-        announced = state.announcement;
-        announcer.textContent = announced;
+    lastShown = shown?.name ?? lastShown;
+    renderPage(page(state, shown, actions));
+    drawDialog(state);
+    resources.refresh();
+    document.title = [document.querySelector("h1")?.textContent, "Quorate"].filter(Boolean).join(" · ");
+    if (announcer.textContent !== state.announcement) {
+        announcer.textContent = state.announcement;
+    }
+    if (state.loaded && !hasPainted) {
+        hasPainted = true;
+        // A task queued from a frame callback runs after that frame's layout and paint.
+        setTimeout(() => performance.mark("fleet-painted"));
     }
 }
 
-function titleOf(state, shown) {
-    const name = shown ? shown.alias || shown.name : state.node?.name;
-    return name ? `${name} · Quorate` : "Quorate";
+function drawDialog(state) {
+    if (state.dialog && !modal.open) {
+        modal.showModal();
+    } else if (!state.dialog && modal.open) {
+        modal.close();
+    }
+    renderDialog(state.dialog ? dialogContent(state, state.dialog, actions) : h("div"));
 }
 
-/** Remembers whose servers are shown, and follows them when a failover gives their cluster another name. */
-function keepTrack(state) {
-    const heir = followSuccessor(state);
-    if (heir) {
-        history.replaceState(null, "", clusterHref(heir));
-        store.update(() => ({ route: parseRoute(location.hash) }));
-        return;
+function shownCluster(state) {
+    const all = listedClusters(state);
+    if (state.route.page === "" && all.length === 1) {
+        return all[0];
     }
-    const shown = shownCluster(state);
-    const keys = shown ? shown.servers.map((s) => s.key) : state.shownKeys;
-    const lost = shown ? leftBehind(state, shown).servers.map((s) => s.key) : [];
-    if (keys.join() !== state.shownKeys.join() || lost.join() !== state.alsoShownKeys.join()) {
-        store.update(() => ({ shownKeys: keys, alsoShownKeys: lost }));
-    }
+    return ["", "cluster"].includes(state.route.page)
+        ? (findCluster(state, state.route.name) ?? findCluster(state, lastShown))
+        : undefined;
 }
 
-function tick() {
-    store.update(() => ({ now: Date.now() }));
-    const busy = [...store.get().recoveries.values()].some((r) => r.endedAt === null);
-    setTimeout(tick, busy ? BUSY_TICK_MS : TICK_MS);
+function navigate() {
+    lastShown = "";
+    store.update(() => ({ route: parseRoute(location.hash), serverFilter: "", group: "", dialog: null }));
 }
 
 store.subscribe(schedule);
-store.subscribe(keepTrack);
-addEventListener("hashchange", () => {
-    store.update(() => ({ route: parseRoute(location.hash), shownKeys: [] }));
-    document.getElementById("cluster-title")?.focus({ preventScroll: true });
-});
-addEventListener("keydown", (event) => {
-    const typing = event.target.closest?.("input, textarea, select");
-    if (event.key === "/" && !typing && !event.ctrlKey && !event.metaKey && !event.altKey) {
-        event.preventDefault();
-        document.getElementById("search")?.focus();
-    }
-});
-tick();
-watchOpenServers(store, "api/");
-watchReadiness(store, "api/v2/", shownCluster);
+addEventListener("hashchange", navigate);
+addEventListener("click", (event) => event.target.closest("a")?.href === location.href && navigate());
+modal.addEventListener("cancel", () => actions.dialogs.close());
+enableShortcuts(store, actions.dialogs);
+enableDragging(store, actions.dialogs);
 stream.start();
+draw();

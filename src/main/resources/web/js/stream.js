@@ -3,12 +3,15 @@
  * batches. A lost stream is opened again after a pause that grows from half a second to thirty; a silent one counts as
  * lost. While the page is hidden for long the stream is closed, to spare the server.
  */
+import { send } from "./api.js";
 import { readCluster, readDetection, readFleet, readHeartbeat, readLeader, readRecovery, readStep } from "./wire.js";
 
 const FIRST_PAUSE_MS = 500;
 const LONGEST_PAUSE_MS = 30_000;
 const SILENCE_MS = 20_000;
 const BATCH_MS = 100;
+/** The global switch and acknowledgements have no events. */
+const RELOAD_MS = 15_000;
 const HIDDEN_MS = 60_000;
 
 const READERS = {
@@ -38,6 +41,7 @@ export class Stream {
         this.lastEventAt = 0;
         this.batch = new Map();
         this.arrivals = 0;
+        this.reloads = 0;
         this.isFull = false;
         this.hasExactTime = false;
         this.timers = {};
@@ -47,6 +51,7 @@ export class Stream {
         document.addEventListener("visibilitychange", () => this.#visibilityChanged());
         addEventListener("online", () => this.retryNow());
         setInterval(() => this.#watchSilence(), 1000);
+        setInterval(() => this.isFull && this.reload(), RELOAD_MS);
         this.#open();
     }
 
@@ -59,20 +64,33 @@ export class Stream {
         }
     }
 
-    /** Reads the whole fleet again, as after an action whose effect no event tells. */
+    /** Reads the whole fleet. Events wait meanwhile, so that an older snapshot cannot overwrite them. */
     async reload() {
-        const response = await fetch(`${this.base}fleet`, {
-            headers: { Accept: "application/json" },
-            cache: "no-store",
-        });
-        if (!response.ok) {
-            throw new Error(`the server answered ${response.status}`);
+        const source = this.source;
+        if (source?.readyState !== EventSource.OPEN) {
+            return;
         }
-        const fleet = readFleet(await response.json());
+        const reload = ++this.reloads;
+        this.isFull = false;
+        clearTimeout(this.timers.flush);
+        this.timers.flush = null;
+        const { data, problem } = await send({ method: "GET", path: "fleet" });
+        if (this.source !== source || reload !== this.reloads) {
+            return;
+        }
+        if (problem) {
+            this.#lost(source, "the node did not return the clusters");
+            return;
+        }
+        const fleet = readFleet(data);
         if (fleet.now !== null && !this.hasExactTime) {
             this.onServerTime(fleet.now);
         }
         this.onMessages([{ type: "snapshot", value: fleet }]);
+        this.isFull = true;
+        this.attempt = 0;
+        this.#scheduleFlush();
+        this.onConnection({ kind: "live", attempt: 0, retryAt: 0, lastEventAt: this.lastEventAt, sentence: "" });
     }
 
     #open() {
@@ -81,27 +99,12 @@ export class Stream {
         this.lastEventAt = Date.now();
         const source = new EventSource(`${this.base}events`);
         this.source = source;
-        source.onopen = () => this.#opened(source);
-        source.onerror = () => this.#lost(source, "the connection broke");
+        source.onopen = () => this.reload();
+        source.onerror = () => this.#lost(source, "the connection to the node was lost");
         for (const [name, read] of Object.entries(READERS)) {
             source.addEventListener(name, (event) => this.#arrived(() => this.#enqueue(read(JSON.parse(event.data)))));
         }
         source.addEventListener("heartbeat", (event) => this.#arrived(() => this.#heartbeat(event.data)));
-    }
-
-    async #opened(source) {
-        try {
-            await this.reload();
-        } catch (e) {
-            this.#lost(source, e.message);
-            return;
-        }
-        if (this.source === source) {
-            this.isFull = true;
-            this.attempt = 0;
-            this.#scheduleFlush();
-            this.onConnection({ kind: "live", attempt: 0, retryAt: 0, lastEventAt: this.lastEventAt, sentence: "" });
-        }
     }
 
     #arrived(handle) {
@@ -164,7 +167,7 @@ export class Stream {
 
     #watchSilence() {
         if (this.source && Date.now() - this.lastEventAt > SILENCE_MS) {
-            this.#lost(this.source, "the server fell silent");
+            this.#lost(this.source, "the node stopped sending events");
         }
     }
 

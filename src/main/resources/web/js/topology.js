@@ -1,11 +1,22 @@
 /** Arranges a cluster's servers as the rows of a tree. Pure. */
 
+export const ROLE_WORDS = {
+    primary: "Primary",
+    "co-primary": "Co-primary",
+    source: "Intermediate",
+    replica: "Replica",
+    lone: "Standalone",
+    former: "Former primary",
+    stranded: "Lost replica",
+};
+
 /**
  * The rows from top to bottom: { server, level, guides, isLast, role, hidden, position, siblings }. `guides` tells for
  * each level above whether a line passes by; `hidden` counts the servers below a folded one. Rings are entered at the
  * cluster's primary, and servers that nothing leads to are shown as roots: nobody is lost.
  *
  * @param folded keys of the servers whose replicas are not shown
+ * @returns {{server: import("./types.js").Server, level: number, role: string}[]}
  */
 export function treeRows(cluster, folded) {
     const below = new Map();
@@ -85,8 +96,11 @@ function countBelow(walk, children) {
     return reached.size - before;
 }
 
-/** "primary", "co-primary", "source" (has a source and replicas), "replica" or "lone" (has neither). */
+/** A key of ROLE_WORDS. */
 function roleOf(server, walk) {
+    if (server.leftBehind) {
+        return server.leftBehind.wasPrimary ? "former" : "stranded";
+    }
     if (server.isCoPrimary) {
         return "co-primary";
     }

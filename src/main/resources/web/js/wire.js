@@ -3,7 +3,7 @@
  * not know is null here, never 0, false or "". Times become milliseconds since 1970.
  */
 
-import { clock } from "./format.js";
+import { inOwnTime } from "./format.js";
 
 const HEALTHS = { failing: "failing", degraded: "warning", healthy: "ok" };
 
@@ -28,6 +28,8 @@ export function readCluster(json) {
     return {
         name: json.name,
         alias: json.alias ?? "",
+        id: json.id ?? null,
+        leftBehind: json.leftBehind ?? null,
         domain: json.domain ?? "",
         primary: json.primary ?? null,
         health: HEALTHS[json.health] ?? null,
@@ -78,15 +80,10 @@ function readDiagnosis(json) {
         code: json.code ?? "",
         severity: json.severity ?? "warning",
         sentence: json.description ?? "",
-        action: [json.action, json.refusal && `not repaired: ${json.refusal}`].filter(Boolean).join("; "),
+        action: [json.action, json.refusal && `not recovered: ${inOwnTime(json.refusal)}`].filter(Boolean).join("; "),
         evidence: (json.evidence ?? []).map(inOwnTime),
     };
     return own.code === "NoProblem" ? notices : [own, ...notices];
-}
-
-/** Texts name instants in UTC; people read their own clock. */
-function inOwnTime(text) {
-    return text.replace(/\d{4}-\d\d-\d\dT\d\d:\d\d:[\d.]+Z/g, (instant) => clock(Date.parse(instant)));
 }
 
 function readServer(json) {

@@ -1,44 +1,59 @@
 /** One cluster: how it fares and why, its topology, its recoveries. */
-import { h, lazy } from "../dom.js";
-import { leftBehind, recoveriesOf } from "../fleet.js";
-import { count, seconds } from "../format.js";
+import { path } from "../api.js";
+import { recover, takeover } from "../commands/cluster.js";
+import { h } from "../dom.js";
+import { recoveriesOf } from "../fleet.js";
+import { count, inOwnTime, seconds, shortName } from "../format.js";
 import { HEALTH_WORDS } from "../health.js";
+import { recoveryTable } from "../pages/history.js";
+import { poolTable } from "../pages/pools.js";
 import { clusterHref } from "../route.js";
 import { icon, mark, serverName } from "./parts.js";
-import { readinessSection } from "./readiness.js";
+import { policyTab } from "./policy.js";
+import { readinessByCluster, readinessLine, readinessTab } from "./readiness.js";
 import { recoveries } from "./recovery.js";
-import { leftBehindRows, tree } from "./tree.js";
+import { topology } from "./topology.js";
+import { article, button, commandButton, section, table } from "./widgets.js";
 
-/** How many clusters in trouble the overview tells about; the list has them all. */
+/** The overview details this many clusters; the list has them all. */
 const WORST = 12;
 
-export function clusterPage(state, item, actions) {
-    const { cluster, health, lag, title } = item;
-    const lost = leftBehind(state, cluster);
-    return h(
-        "article",
-        { class: "cluster-page", "aria-labelledby": "cluster-title", key: "cluster" },
-        h(
-            "header",
-            { class: "cluster-head" },
-            h("a", { class: "back", href: "#/", onclick: actions.showAll }, icon("back"), "All clusters"),
-            h("h1", { id: "cluster-title", tabindex: "-1" }, h("bdi", null, title)),
-            lazy("facts", facts, cluster, lag, title),
-        ),
-        verdict(cluster, health),
-        readinessSection(state, cluster, actions),
-        h(
-            "div",
-            { class: "cluster-columns" },
-            h(
-                "section",
-                { class: "topology", "aria-labelledby": "topology-title" },
-                h("h2", { id: "topology-title" }, "Topology"),
-                tree(state, cluster, actions),
-                leftBehindRows(state, lost, actions),
-            ),
+const TABS = [
+    [
+        "",
+        "Topology",
+        (state, cluster, actions) => [
+            topology(state, cluster, actions),
             recoveries(state, recoveriesOf(state, cluster), actions),
-        ),
+        ],
+    ],
+    ["readiness", "Why and readiness", readinessTab],
+    [
+        "recoveries",
+        "Recoveries",
+        (state, { name }, actions) => recoveryTable(state, actions, path`clusters/${name}/recoveries`),
+    ],
+    ["policy", "Policy", policyTab],
+    ["pools", "Pools", (state, { name }, actions) => poolTable(state, actions, path`clusters/${name}/pools`)],
+];
+
+export function clusterPage(state, { cluster, health, lag, title, running }, actions) {
+    const [current, , view] = TABS.find(([tab]) => tab === state.route.tab) ?? TABS[0];
+    const isPrimaryDown = cluster.servers.some((s) => s.key === cluster.primary && s.reachable === false);
+    const tabs = TABS.map(([tab, label]) =>
+        h("a", { href: clusterHref(cluster, tab), "aria-current": tab === current ? "page" : undefined }, label),
+    );
+    return article(
+        h("bdi", null, title),
+        [
+            !running &&
+                commandButton(state, actions, isPrimaryDown ? recover(cluster, cluster.primary) : takeover(cluster)),
+            state.session.mayWrite && button("Actions", () => actions.dialogs.menu(cluster), { "data-menu": true }),
+        ],
+        facts(cluster, lag, title),
+        verdict(cluster, health, !running && readinessLine(cluster, actions)),
+        h("nav", { class: "tabs", "aria-label": "Cluster" }, tabs),
+        view(state, cluster, actions),
     );
 }
 
@@ -50,18 +65,18 @@ function facts(cluster, lag, title) {
             ? h("bdi", { class: "quiet-name" }, cluster.name)
             : null,
         cluster.domain ? h("bdi", { class: "quiet-name" }, cluster.domain) : null,
-        h("span", null, "primary ", cluster.primary ? serverName(cluster.primary) : "not known"),
+        h("span", null, "primary ", cluster.primary ? serverName(cluster.primary) : "unknown"),
         h("span", null, count(cluster.servers.length, "server", "servers")),
-        h("span", null, lag === null ? "lag unknown" : `greatest lag ${seconds(lag)}`),
+        h("span", null, lag === null ? "lag unknown" : `maximum lag ${seconds(lag)}`),
         cluster.recoversByItself === null
             ? null
             : cluster.recoversByItself
-              ? mark("accent", "recovers by itself")
-              : mark("quiet", "recovers on demand only", "No filter of the configuration matches this cluster"),
+              ? mark("quiet", "policy: automatic failover")
+              : mark("quiet", "policy: manual failover", "See recoverPrimary in the policy"),
     );
 }
 
-function verdict(cluster, health) {
+function verdict(cluster, health, readiness) {
     return h(
         "section",
         { class: `verdict ${health.word}`, "aria-label": "Health", flash: health.word },
@@ -73,6 +88,7 @@ function verdict(cluster, health) {
             health.action ? h("p", { class: "verdict-action" }, health.action) : null,
             evidenceList(health.evidence),
             diagnosesBeside(cluster, health.reason),
+            readiness,
         ),
     );
 }
@@ -82,7 +98,7 @@ function diagnosesBeside(cluster, told) {
     const byText = new Map();
     for (const { code, sentence, server } of cluster.diagnoses.filter((d) => d.sentence !== told)) {
         const entry = byText.get(code + sentence) ?? { code, sentence, servers: [] };
-        entry.servers.push(server);
+        entry.servers.push(shortName(server));
         byText.set(code + sentence, entry);
     }
     return [...byText.values()].map(({ code, sentence, servers }) =>
@@ -90,38 +106,43 @@ function diagnosesBeside(cluster, told) {
     );
 }
 
-export function evidenceList(evidence) {
-    return evidence.length === 0
-        ? null
-        : h(
-              "ul",
-              { class: "evidence", "aria-label": "Evidence" },
-              evidence.map((text) => h("li", null, text)),
-          );
+function evidenceList(evidence) {
+    return (
+        evidence.length > 0 &&
+        h(
+            "details",
+            null,
+            h("summary", null, `Evidence (${evidence.length})`),
+            h(
+                "ul",
+                { class: "evidence" },
+                evidence.map((text) => h("li", null, text)),
+            ),
+        )
+    );
 }
 
-/** When no cluster is chosen: the fleet in a few figures and its recent recoveries. */
+/** The start page of a fleet: what is wrong now, what would not fail over, and recent recoveries. */
 export function overview(state, items, actions) {
-    if (!state.loaded) {
-        return h("p", { class: "empty", key: "empty" }, "Reading the fleet …");
-    }
-    if (state.route.cluster !== "") {
-        return h(
-            "div",
-            { class: "empty", key: "unknown" },
-            h("p", null, "No cluster is called ", h("bdi", null, state.route.cluster), "."),
-            h("a", { href: "#/" }, "All clusters"),
-        );
-    }
-    const all = [...state.recoveries.values()].sort((a, b) => b.startedAt - a.startedAt).slice(0, 10);
+    const recent = [...state.recoveries.values()].sort((a, b) => b.startedAt - a.startedAt).slice(0, 10);
     const bad = items.filter((item) => item.health.word !== "ok");
-    return h(
-        "article",
-        { class: "cluster-page", key: "overview", "aria-label": "Fleet" },
-        h("header", { class: "cluster-head" }, h("h1", null, fleetSentence(items, bad))),
-        h("p", { class: "hint" }, "Choose a cluster to see its topology."),
+    const servers = items.reduce((sum, item) => sum + item.cluster.servers.length, 0);
+    const readiness = readinessByCluster(actions);
+    const unready = items.filter(({ cluster }) => readiness.get(cluster.name)?.state === "not_ready");
+    const columns = [
+        ["Cluster", ({ cluster, title }) => h("a", { href: clusterHref(cluster, "readiness") }, title)],
+        ["Reason", ({ cluster }) => inOwnTime(readiness.get(cluster.name).sentence)],
+    ];
+    return article(
+        bad.length === 0
+            ? "All clusters are healthy"
+            : `${count(bad.length, "cluster needs", "clusters need")} attention`,
+        null,
+        h("p", { class: "cluster-line" }, `${servers} servers in ${items.length} clusters`),
         h("div", { class: "worst" }, bad.slice(0, WORST).map(worst)),
-        recoveries(state, all, actions),
+        unready.length > 0 &&
+            section(`Would not fail over (${unready.length})`, table("clusters", columns, unready.slice(0, WORST))),
+        recoveries(state, recent, actions),
     );
 }
 
@@ -142,14 +163,4 @@ function worst({ cluster, health, title }) {
             evidenceList(health.evidence),
         ),
     );
-}
-
-function fleetSentence(items, bad) {
-    if (items.length === 0) {
-        return "No cluster is known yet";
-    }
-    const all = { 1: "The cluster is", 2: "Both clusters are" }[items.length] ?? `All ${items.length} clusters are`;
-    return bad.length === 0
-        ? `${all} well`
-        : `${bad.length} of ${count(items.length, "cluster needs", "clusters need")} attention`;
 }

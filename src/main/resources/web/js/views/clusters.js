@@ -1,11 +1,12 @@
 /** The list of clusters, worst first, with search and filter by health. */
+import { listedClusters } from "../clusters.js";
 import { h, lazy } from "../dom.js";
 import { runningRecovery } from "../fleet.js";
-import { count, seconds } from "../format.js";
+import { clusterTitle, count, seconds } from "../format.js";
 import { clusterHealth, HEALTH_WORDS, HEALTHS, maxLag } from "../health.js";
 import { clusterHref } from "../route.js";
 import { icon, serverName } from "./parts.js";
-import { readinessLine } from "./readiness.js";
+import { readinessByCluster, readinessStatus } from "./readiness.js";
 
 const ORDER = new Intl.Collator("en", { numeric: true });
 const judged = new WeakMap();
@@ -14,11 +15,18 @@ const judged = new WeakMap();
 function judge(state, cluster, busy) {
     const running = busy ? runningRecovery(state, cluster) : null;
     const known = judged.get(cluster);
-    if (known && known.running === running) {
+    if (known && known.running === running && known.session === state.session) {
         return known;
     }
-    const title = cluster.alias || cluster.name;
-    const item = { cluster, running, title, health: clusterHealth(cluster, running), lag: maxLag(cluster) };
+    const title = clusterTitle(cluster);
+    const item = {
+        cluster,
+        running,
+        session: state.session,
+        title,
+        health: clusterHealth(cluster, running),
+        lag: maxLag(cluster),
+    };
     judged.set(cluster, item);
     return item;
 }
@@ -26,13 +34,14 @@ function judge(state, cluster, busy) {
 /** All clusters with their health, worst first. */
 export function judgedClusters(state) {
     const busy = [...state.recoveries.values()].some((r) => r.endedAt === null);
-    const items = [...state.clusters.values()].map((cluster) => judge(state, cluster, busy));
+    const items = listedClusters(state).map((cluster) => judge(state, cluster, busy));
     return items.sort(
         (a, b) => HEALTHS.indexOf(a.health.word) - HEALTHS.indexOf(b.health.word) || ORDER.compare(a.title, b.title),
     );
 }
 
 export function clusterList(state, items, shown, actions) {
+    const readiness = readinessByCluster(actions);
     const wanted = state.search.trim().toLowerCase().split(/\s+/).filter(Boolean);
     const found = items.filter((item) => wanted.every((word) => item.cluster.searchText.includes(word)));
     const visible = state.healths.size === 0 ? found : found.filter((i) => state.healths.has(i.health.word));
@@ -50,11 +59,11 @@ export function clusterList(state, items, shown, actions) {
                     item,
                     item.cluster === shown,
                     shown ? item.cluster === shown : i === 0,
-                    state.readiness.get(item.cluster.name),
+                    readiness.get(item.cluster.name)?.state,
                 ),
             ),
         ),
-        visible.length === 0 ? h("p", { class: "empty" }, emptySentence(state)) : null,
+        visible.length === 0 ? h("p", { class: "empty" }, "No cluster matches.") : null,
     );
 }
 
@@ -66,7 +75,7 @@ function searchBox(state, actions) {
         h("input", {
             id: "search",
             type: "search",
-            placeholder: "Cluster, server, data center",
+            placeholder: "Cluster or server",
             "aria-label": "Find clusters by name, server, data center or version",
             autocomplete: "off",
             spellcheck: "false",
@@ -118,7 +127,7 @@ function row({ cluster, health, lag, title }, isShown, isTabStop, readiness) {
             h("bdi", { class: "cluster-title" }, title),
             h("span", { class: "cluster-size" }, count(cluster.servers.length, "server", "servers")),
             h("span", { class: "cluster-reason" }, health.reason),
-            readinessLine(readiness),
+            h("span", { class: "cluster-readiness" }, readinessStatus(readiness)),
             h(
                 "span",
                 { class: "cluster-facts" },
@@ -134,15 +143,6 @@ function lagText(cluster, lag) {
         return `lag ${seconds(lag)}`;
     }
     return cluster.servers.some((s) => s.replication !== null) ? "lag unknown" : "no replicas";
-}
-
-function emptySentence(state) {
-    if (!state.loaded) {
-        return "Reading the clusters …";
-    }
-    return state.clusters.size === 0
-        ? "No cluster is known yet. Tell the node about a server: api/discover/<host>/<port>."
-        : "No cluster matches.";
 }
 
 function fromSearch(event, actions) {

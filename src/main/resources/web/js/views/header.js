@@ -1,28 +1,37 @@
 /** The bar at the top: which node this is, who leads, how fresh the picture is. */
+import { switchRecoveries } from "../commands/fleet.js";
 import { h } from "../dom.js";
-import { ago, count } from "../format.js";
+import { ago } from "../format.js";
 import { icon } from "./parts.js";
+import { button, commandButton } from "./widgets.js";
 
 const LATE_MS = 12_000;
 const THEME_WORDS = { system: "System theme", light: "Light theme", dark: "Dark theme" };
+const SECTIONS = [
+    ["Clusters", "", "cluster"],
+    ["Servers", "servers", "server"],
+    ["Recoveries", "recoveries", "recovery"],
+    ["Detections", "detections"],
+    ["Audit", "audit"],
+    ["Pools", "pools"],
+    ["Nodes", "nodes"],
+    ["Discover", "discover"],
+];
 
-export function header(state, actions) {
+export function header(state, items, actions) {
     return h(
         "header",
         { class: "bar" },
-        h(
-            "a",
-            { class: "brand", href: "#/", title: "All clusters", onclick: actions.showAll },
-            icon("mark", "brand-mark"),
-            "Quorate",
-        ),
+        h("a", { class: "brand", href: "#/", title: "All clusters" }, icon("mark", "brand-mark"), "Quorate"),
+        navigation(state, items),
+        recoverySwitch(state, actions),
         nodeFacts(state),
-        totals(state),
         connection(state, actions),
+        button("?", () => actions.dialogs.help(), { class: "plain help", "aria-label": "Keyboard shortcuts" }),
         h(
             "button",
             {
-                class: "plain",
+                class: "plain theme",
                 type: "button",
                 onclick: actions.switchTheme,
                 "aria-label": `${THEME_WORDS[state.theme]}; switch`,
@@ -51,18 +60,30 @@ function leadershipWord(leadership) {
         return h("span", { class: "mark accent" }, "leader");
     }
     return leadership?.leader
-        ? h("span", { class: "mark quiet" }, "follower of ", h("bdi", null, leadership.leader))
+        ? h("span", { class: "mark quiet", title: `Leader: ${leadership.leader}` }, "follower")
         : h("span", { class: "mark warning" }, "no leader");
 }
 
-function totals(state) {
-    if (!state.loaded) {
-        return null;
-    }
-    let servers = 0;
-    state.clusters.forEach((cluster) => (servers += cluster.servers.length));
-    const text = `${count(servers, "server", "servers")} in ${count(state.clusters.size, "cluster", "clusters")}`;
-    return h("p", { class: "totals" }, text);
+function navigation({ route, session }, items) {
+    const failing = items.filter((item) => item.health.word === "failing").length;
+    const links = SECTIONS.filter(([, page]) => page !== "discover" || session.mayWrite).map(([label, ...pages]) =>
+        h(
+            "a",
+            { href: `#/${pages[0]}`, "aria-current": pages.includes(route.page) ? "page" : undefined },
+            label,
+            pages[0] === "" && failing > 0 && h("span", { class: "mark failing" }, `${failing} failing`),
+        ),
+    );
+    return h("nav", { class: "tabs", "aria-label": "Pages" }, links);
+}
+
+function recoverySwitch(state, actions) {
+    const label = `Recovery: ${state.recoveriesEnabled ? "on" : "off"}`;
+    return (
+        state.loaded &&
+        (commandButton(state, actions, switchRecoveries(!state.recoveriesEnabled), label) ||
+            h("span", { class: "mark quiet" }, "Read-only access"))
+    );
 }
 
 function connection({ connection: c, now }, actions) {
@@ -73,8 +94,7 @@ function connection({ connection: c, now }, actions) {
             "p",
             { class: `connection ${isLate ? "late" : "live"}`, title: `Last event ${ago(silence)}` },
             h("span", { class: "dot", key: "dot", "aria-hidden": "true" }),
-            isLate ? `Late: last event ${ago(silence)}` : "Live",
-            isLate ? null : h("span", { class: "event-age" }, ago(silence)),
+            isLate ? `Delayed: last event ${ago(silence)}` : "Live",
         );
     }
     if (c.kind === "retrying") {
@@ -83,8 +103,8 @@ function connection({ connection: c, now }, actions) {
             "p",
             { class: "connection lost", title: c.sentence },
             h("span", { class: "dot", key: "dot", "aria-hidden": "true" }),
-            wait > 0 ? `Not live: trying again in ${wait} s` : "Not live: trying again",
-            h("button", { class: "small", type: "button", onclick: actions.retryNow }, "Try now"),
+            wait > 0 ? `Disconnected: retrying in ${wait} s` : "Disconnected: retrying",
+            h("button", { class: "small", type: "button", onclick: actions.retryNow }, "Retry now"),
         );
     }
     return h(

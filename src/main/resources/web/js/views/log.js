@@ -20,7 +20,9 @@ export function eventLog(log, isOpen, actions) {
                 h(
                     "span",
                     { class: "quiet" },
-                    log.length === 0 ? "none since the page was opened" : `last ${log.length}`,
+                    log.length === 0
+                        ? "none since the page was opened"
+                        : `${clock(log[0].at)} ${log[0].cluster} ${log[0].text}`,
                 ),
             ),
         ),
@@ -29,8 +31,6 @@ export function eventLog(log, isOpen, actions) {
                   "ol",
                   {
                       class: "log-lines",
-                      role: "log",
-                      "aria-live": "off",
                       tabindex: "0",
                       "aria-label": "Events, newest first",
                   },

@@ -1,28 +1,71 @@
-/** The whole page: bar, list of clusters, the chosen one, events. */
+/** The frame of every page: header, notices, the routed content and the event log. */
+import { switchRecoveries } from "../commands/fleet.js";
 import { h, lazy } from "../dom.js";
+import { discoverPage } from "../pages/discover.js";
+import { auditPage, detectionsPage, recoveriesPage, recoveryPage } from "../pages/history.js";
+import { nodesPage } from "../pages/nodes.js";
+import { poolsPage } from "../pages/pools.js";
+import { serverPage, serversPage } from "../pages/server.js";
 import { clusterPage, overview } from "./cluster.js";
 import { clusterList, judgedClusters } from "./clusters.js";
 import { header } from "./header.js";
 import { eventLog } from "./log.js";
 import { icon } from "./parts.js";
+import { article, button, commandButton } from "./widgets.js";
+
+const PAGES = new Map([
+    ["servers", serversPage],
+    ["server", serverPage],
+    ["recoveries", recoveriesPage],
+    ["recovery", recoveryPage],
+    ["detections", detectionsPage],
+    ["audit", auditPage],
+    ["pools", poolsPage],
+    ["nodes", nodesPage],
+    ["discover", discoverPage],
+]);
 
 export function page(state, shown, actions) {
+    const { route, session } = state;
     const items = judgedClusters(state);
-    const item = shown ? items.find((i) => i.cluster === shown) : null;
-    const chosen = state.route.cluster !== "" || item;
+    const hasList = items.length > 1 && ["", "cluster"].includes(route.page);
     return h(
         "div",
-        { class: `page ${chosen ? "one" : "all"} ${state.clusters.size === 1 ? "single" : ""}` },
-        h("a", { class: "skip", href: "#main", onclick: skipToMain }, "Skip to the topology"),
-        header(state, actions),
-        notices(state),
-        clusterList(state, items, shown, actions),
+        // Lazy views cache shortened host names; a new key discards them.
+        { class: `page ${route.page ? "one" : "all"} ${hasList ? "" : "single"}`, key: session.hiddenHostText },
+        h("a", { class: "skip", href: "#main", onclick: skipToMain }, "Skip to the content"),
+        header(state, items, actions),
+        notices(state, actions),
+        hasList && clusterList(state, items, shown, actions),
         h(
             "main",
-            { id: "main", tabindex: "-1" },
-            item ? clusterPage(state, item, actions) : overview(state, items, actions),
+            { id: "main", tabindex: "0", key: `${route.page}/${route.name}` },
+            content(state, items, shown, actions),
         ),
         lazy("log", eventLog, state.log, state.logOpen, actions),
+    );
+}
+
+function content(state, items, shown, actions) {
+    const { page: name, name: subject } = state.route;
+    if (!state.loaded) {
+        return h("p", { class: "empty loading" }, "Loading…");
+    }
+    if (shown) {
+        return clusterPage(
+            state,
+            items.find((item) => item.cluster === shown),
+            actions,
+        );
+    }
+    if (name === "") {
+        return items.length === 0 ? discoverPage(state, actions) : overview(state, items, actions);
+    }
+    const missing =
+        name === "cluster" ? `No cluster, alias or server is named ${subject}. ` : "There is no such page. ";
+    return (
+        PAGES.get(name)?.(state, actions) ??
+        article("Not found", null, h("p", null, missing, h("a", { href: "#/" }, "All clusters")))
     );
 }
 
@@ -31,17 +74,18 @@ function skipToMain(event) {
     document.getElementById("main").focus();
 }
 
-function notices(state) {
-    const texts = [
-        state.node?.trouble ? ["failing", `This node is not healthy: ${state.node.trouble}`] : null,
-        state.recoveriesEnabled ? null : ["warning", "Automatic recovery is switched off for all clusters."],
-        state.connection.kind === "retrying" && state.loaded
-            ? ["warning", `What you see may be old: ${state.connection.sentence}.`]
-            : null,
-    ].filter(Boolean);
+function notices(state, actions) {
+    const notice = (tone, text, tool) => h("p", { class: `notice ${tone}` }, icon(tone), h("span", null, text), tool);
+    const enable = commandButton(state, actions, switchRecoveries(true), "Enable");
     return h(
-        "div",
-        { class: "notices" },
-        texts.map(([tone, text]) => h("p", { class: `notice ${tone}`, key: text }, icon(tone), text)),
+        "section",
+        { class: "notices", "aria-label": "Notices" },
+        state.session.message && notice("info", state.session.message),
+        state.node?.trouble && notice("failing", `This node is unhealthy: ${state.node.trouble}`),
+        !state.recoveriesEnabled && notice("warning", "Automatic recovery is disabled for all clusters.", enable),
+        state.connection.kind === "retrying" &&
+            state.loaded &&
+            notice("failing", `The data may be out of date: ${state.connection.sentence}.`),
+        state.failure && notice("failing", state.failure, button("Dismiss", actions.dismissFailure)),
     );
 }

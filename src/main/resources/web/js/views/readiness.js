@@ -1,70 +1,126 @@
-/** Whether a cluster would be recovered, in one line; and every gate on the way. */
+/** Whether a cluster would be recovered, and why a current failure is or is not being recovered. */
+/** @import { Actions, Cluster, Json, State, View } from "../types.js" */
+import { path } from "../api.js";
+import { recover, recoverySteps } from "../commands/cluster.js";
 import { h } from "../dom.js";
-import { GATES } from "../readiness.js";
-import { icon } from "./parts.js";
+import { inOwnTime, span } from "../format.js";
+import { clusterHref } from "../route.js";
+import { stepList } from "./plan.js";
+import { tallyView } from "./votes.js";
+import { bullets, callout, commandButton, facts, loaded, section, serverLink, status, table } from "./widgets.js";
 
-const RESULT_ICONS = { pass: "ok", fail: "failing", unknown: "unknown", not_reached: "info" };
-const RESULT_WORDS = { pass: "Passed", fail: "Not passed", unknown: "Undecided", not_reached: "Not reached" };
+/** @type {Record<string, [string, string]>} */
+const STATES = {
+    ready: ["ok", "Ready to fail over"],
+    undecided: ["warning", "Failover undecided"],
+    not_ready: ["warning", "Would not fail over"],
+    left_alone: ["unknown", "In downtime"],
+};
 
-/** For the list of clusters; nothing while nothing is known. */
-export function readinessLine(summary) {
-    return summary
-        ? h("span", { class: `cluster-readiness ${summary.tone}`, title: summary.text }, summary.text)
-        : null;
+/** @type {Record<string, [string, string]>} */
+const RESULTS = {
+    pass: ["ok", "Passed"],
+    fail: ["failing", "Failed"],
+    unknown: ["unknown", "Undecided"],
+    not_reached: ["info", "Not reached"],
+};
+
+/** @type {(actions: Actions) => Map<string, Json>} */
+export function readinessByCluster(actions) {
+    /** @type {Json[]} */
+    const summaries = actions.load("readiness", 10_000).data?.clusters ?? [];
+    return new Map(summaries.map((summary) => [summary.cluster, summary]));
 }
 
-/** For the page of one cluster. */
-export function readinessSection(state, cluster, actions) {
-    const summary = state.readiness.get(cluster.name);
-    if (!summary) {
-        return null;
-    }
-    const isOpen = state.opened.has(GATES);
-    const outlook = state.gates.cluster === cluster.name ? state.gates.outlook : null;
+/** @param {string | undefined} state */
+export function readinessStatus(state) {
+    return state ? status(...(STATES[state] ?? ["unknown", state])) : null;
+}
+
+/** @type {(cluster: Cluster, actions: Actions) => View} */
+export function readinessLine(cluster, actions) {
+    const summary = actions.load(path`clusters/${cluster.name}/readiness`).data?.summary;
+    const warnings = summary?.warnings.length;
     return h(
-        "section",
-        { class: `readiness ${summary.tone}`, "aria-labelledby": "readiness-title" },
-        h("h2", { id: "readiness-title", class: "unseen" }, "If the primary died now"),
-        h(
-            "button",
-            {
-                type: "button",
-                class: "readiness-toggle",
-                "aria-expanded": isOpen,
-                onclick: () => actions.toggleDetails(GATES),
-            },
-            icon("fold", isOpen ? "turned" : ""),
-            h("span", { class: "readiness-text" }, h("strong", null, `${summary.when}: `), summary.text),
-        ),
-        summary.remedy ? h("p", { class: "readiness-remedy" }, "To do: ", h("code", null, summary.remedy)) : null,
-        summary.warnings.map((text) => h("p", { class: "readiness-warning" }, icon("warning"), h("span", null, text))),
-        isOpen && outlook ? gates(outlook) : null,
-        isOpen && summary.risk ? h("p", { class: "hint" }, `Lost with it would be ${summary.risk}.`) : null,
+        "p",
+        { class: "readiness tools", "data-state": summary?.state },
+        readinessStatus(summary?.state),
+        h("span", null, inOwnTime(summary?.sentence ?? "")),
+        h("a", { href: clusterHref(cluster, "readiness") }, warnings ? `Checks and warnings (${warnings})` : "Checks"),
     );
 }
 
-function gates(outlook) {
+/** @type {(state: State, cluster: Cluster, actions: Actions) => View} */
+export function readinessTab(state, cluster, actions) {
+    const readiness = actions.load(path`clusters/${cluster.name}/readiness`);
+    /** @type {Json[]} */
+    const intermediates = readiness.data?.intermediates ?? [];
+    /** @param {Json} failure */
+    const withPlan = (failure) => outlook({ ...failure, steps: recoverySteps(readiness.data, failure.instance) });
+    /** @param {Json} failure */
+    const current = (failure) =>
+        failure.instance === cluster.primary || cluster.servers.some(({ above }) => above === failure.instance)
+            ? section(
+                  ["Current failure: ", h("code", null, failure.code), " on ", serverLink(failure.instance)],
+                  h("p", null, commandButton(state, actions, recover(cluster, failure.instance))),
+                  withPlan(failure),
+              )
+            : h("details", null, h("summary", null, `${failure.instance}: ${failure.code}`), outlook(failure));
+    return [
+        loaded(readiness, ({ summary }) => summaryView(summary)),
+        loaded(actions.load(path`clusters/${cluster.name}/why`), (why) => [
+            why.remarks.length > 0 && callout("info", bullets(why.remarks.map(inOwnTime))),
+            why.votes?.map(tallyView),
+            why.failures.map(current),
+            why.primary && section("If the primary fails now", withPlan(why.primary)),
+        ]),
+        intermediates.map((source) =>
+            h("details", null, h("summary", null, `If ${source.instance} fails now`), outlook(source)),
+        ),
+    ];
+}
+
+/** @param {Json} summary */
+function summaryView({ state, sentence, remedy, risk, stall, warnings }) {
+    return [
+        facts([
+            ["Readiness", readinessStatus(state)],
+            ["Summary", inOwnTime(sentence)],
+            ["Remedy", remedy && h("code", null, remedy)],
+            ["Data at risk", risk],
+            ["Hung primary", stall && `Replaced after at least ${span(stall.waitMilliseconds)}: ${stall.reason}`],
+        ]),
+        warnings.length > 0 && callout("warning", bullets(warnings.map((/** @type {Json} */ w) => w.sentence))),
+    ];
+}
+
+/** @param {Json} failure */
+function outlook({ checks, candidates, losses, left, steps }) {
+    const lost = [...losses, ...left.map((/** @type {Json} */ l) => `${l.instance} is left behind: ${l.reason}`)];
     return h(
-        "ol",
-        { class: "gates", "aria-label": "What a recovery has to pass" },
-        outlook.checks.map((check) =>
-            h(
-                "li",
-                { key: check.gate, class: `gate ${check.result}` },
-                icon(RESULT_ICONS[check.result]),
-                h("span", { class: "unseen" }, `${RESULT_WORDS[check.result]}: `),
-                h("span", { class: "gate-question" }, check.question),
-                h("span", { class: "gate-seen" }, check.seen, check.remedy ? h("code", null, check.remedy) : null),
-            ),
+        "div",
+        { class: "stack" },
+        lost.length > 0 && callout("warning", bullets(lost)),
+        table(
+            "checks",
+            [
+                ["Result", (c) => h("span", { "data-gate": c.gate, class: c.result }, status(...RESULTS[c.result]))],
+                ["Check", (c) => c.question],
+                ["Observed", (c) => [inOwnTime(c.seen), c.remedy && h("pre", null, c.remedy)]],
+                ["Set by", (c) => c.setBy && h("code", null, c.setBy)],
+            ],
+            [...checks].sort((a, b) => Number(b.result === "fail") - Number(a.result === "fail")),
         ),
-        outlook.candidates.map((candidate) =>
-            h(
-                "li",
-                { key: candidate.server, class: "gate candidate" },
-                icon("info"),
-                h("bdi", { class: "gate-question" }, candidate.server),
-                h("span", { class: "gate-seen" }, `${candidate.isChosen ? "promoted: " : ""}${candidate.why}`),
+        candidates.length > 0 &&
+            table(
+                "candidates",
+                [
+                    ["Candidate", (c) => serverLink(c.instance)],
+                    ["Result", (c) => (c.isChosen ? status("ok", "Chosen") : c.isBarred ? "Excluded" : "Eligible")],
+                    ["Reasons", (c) => c.reasons.join("; ")],
+                ],
+                candidates,
             ),
-        ),
+        steps.length > 0 && h("details", null, h("summary", null, "Recovery plan"), stepList(steps)),
     );
 }

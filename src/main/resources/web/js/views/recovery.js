@@ -1,26 +1,37 @@
 /** Recoveries with their steps on a scale of milliseconds. */
+import { acknowledge } from "../commands/fleet.js";
 import { h, lazy } from "../dom.js";
 import { count, moment, span } from "../format.js";
-import { evidenceList } from "./cluster.js";
+import { recoveryHref } from "../route.js";
 import { icon, mark, serverName } from "./parts.js";
+import { bullets, button } from "./widgets.js";
 
 export function recoveries(state, list, actions) {
+    return (
+        list.length > 0 &&
+        h(
+            "section",
+            { class: "stack", key: "recoveries" },
+            h("h2", null, "Recent recoveries"),
+            recoveryCards(state, list, actions),
+        )
+    );
+}
+
+export function recoveryCards(state, list, actions) {
     return h(
-        "section",
-        { class: "recoveries", "aria-labelledby": "recoveries-title" },
-        h("h2", { id: "recoveries-title" }, "Recoveries"),
-        list.length === 0 ? h("p", { class: "hint" }, "None so far.") : null,
+        "div",
+        { class: "recoveries" },
         list.map((recovery, i) => {
             const open =
                 i === 0 || recovery.endedAt === null ? !state.folded.has(recovery.uid) : state.opened.has(recovery.uid);
             const now = recovery.endedAt === null ? state.now + state.clockOffset : 0;
-            const form = state.acknowledging.uid === recovery.uid ? state.acknowledging : null;
-            return lazy(recovery.uid, recoveryCard, recovery, open, now, form, actions);
+            return lazy(recovery.uid, recoveryCard, recovery, open, now, state.session.mayWrite, actions);
         }),
     );
 }
 
-function recoveryCard(recovery, isOpen, now, form, actions) {
+function recoveryCard(recovery, isOpen, now, mayWrite, actions) {
     const outcome = recovery.endedAt === null ? "recovering" : recovery.successful ? "ok" : "failing";
     const lasted = (recovery.endedAt ?? now) - recovery.startedAt;
     return h(
@@ -45,9 +56,9 @@ function recoveryCard(recovery, isOpen, now, form, actions) {
         isOpen
             ? [
                   about(recovery),
-                  waterfall(recovery, Math.max(0, lasted)),
                   troubles(recovery),
-                  footer(recovery, form, actions),
+                  footer(recovery, mayWrite, actions),
+                  waterfall(recovery, Math.max(0, lasted)),
               ]
             : null,
     );
@@ -56,14 +67,12 @@ function recoveryCard(recovery, isOpen, now, form, actions) {
 function title(recovery) {
     const failed = serverName(recovery.failed);
     if (recovery.endedAt === null) {
-        return ["Repairing the failure of ", failed];
+        return ["Recovering ", failed];
     }
     if (!recovery.successful) {
-        return ["Could not repair the failure of ", failed];
+        return ["Failed to recover ", failed];
     }
-    return recovery.successor
-        ? [serverName(recovery.successor), " took the place of ", failed]
-        : ["Repaired the failure of ", failed];
+    return recovery.successor ? [serverName(recovery.successor), " replaced ", failed] : ["Recovered ", failed];
 }
 
 function about(recovery) {
@@ -81,14 +90,16 @@ function about(recovery) {
             : h(
                   "details",
                   null,
-                  h("summary", null, `What it rested on (${recovery.evidence.length})`),
-                  evidenceList(recovery.evidence),
+                  h("summary", null, `Evidence (${recovery.evidence.length})`),
+                  bullets(recovery.evidence),
               ),
         h(
             "p",
             { class: "quiet" },
             `Started ${moment(recovery.startedAt, Date.now())}`,
             recovery.node ? [" on ", h("bdi", null, recovery.node)] : null,
+            " · ",
+            h("a", { href: recoveryHref(recovery.uid) }, "Details"),
         ),
     );
 }
@@ -139,7 +150,7 @@ function troubles(recovery) {
                   h(
                       "span",
                       null,
-                      `${count(lost.length, "replica", "replicas")} could not follow: `,
+                      `${count(lost.length, "replica", "replicas")} could not be repointed: `,
                       lost.map((key, i) => [i > 0 ? ", " : "", serverName(key)]),
                   ),
               ),
@@ -147,30 +158,20 @@ function troubles(recovery) {
     ];
 }
 
-function footer(recovery, form, actions) {
+function footer(recovery, mayWrite, actions) {
     if (recovery.endedAt === null) {
         return null;
     }
     if (recovery.isAcknowledged) {
         return h("p", { class: "quiet acknowledged" }, icon("ok"), acknowledgedSentence(recovery.acknowledgement));
     }
-    if (!form) {
-        return h(
-            "p",
-            { class: "recovery-foot" },
-            mark(
-                "quiet",
-                "not acknowledged",
-                "Until then, further automatic recoveries of the cluster may be held back",
-            ),
-            h(
-                "button",
-                { type: "button", class: "small", onclick: () => actions.beginAcknowledge(recovery.uid) },
-                "Acknowledge",
-            ),
-        );
-    }
-    return acknowledgeForm(recovery, form, actions);
+    const open = () => actions.dialogs.open(acknowledge(recovery.uid, recovery.failed));
+    return h(
+        "p",
+        { class: "recovery-foot" },
+        mark("quiet", "not acknowledged", "May block the next automatic recovery of the cluster"),
+        mayWrite && button("Acknowledge", open, { "data-command": "acknowledge" }),
+    );
 }
 
 function acknowledgedSentence(by) {
@@ -178,33 +179,5 @@ function acknowledgedSentence(by) {
         return "Acknowledged";
     }
     const when = by.at === null ? "" : `, ${moment(by.at, Date.now())}`;
-    return `Acknowledged by ${by.owner || "somebody"}${when}: ${by.comment}`;
-}
-
-function acknowledgeForm(recovery, form, actions) {
-    return h(
-        "form",
-        {
-            class: "recovery-foot",
-            onsubmit: (event) => {
-                event.preventDefault();
-                actions.acknowledge(recovery.uid);
-            },
-        },
-        h("label", { for: "ack-comment" }, "Comment"),
-        h("input", {
-            id: "ack-comment",
-            takesFocus: true,
-            type: "text",
-            required: true,
-            maxlength: "200",
-            autocomplete: "off",
-            placeholder: "What was found",
-            value: form.comment,
-            oninput: (event) => actions.commentAcknowledge(event.target.value),
-        }),
-        h("button", { type: "submit", class: "small strong", disabled: form.busy }, "Acknowledge"),
-        h("button", { type: "button", class: "small", onclick: actions.cancelAcknowledge }, "Cancel"),
-        form.error ? h("span", { class: "bad", role: "alert" }, form.error) : null,
-    );
+    return `Acknowledged by ${by.owner || "an unnamed user"}${when}: ${by.comment}`;
 }

@@ -1,65 +1,39 @@
 /** The topology as a tree of rows: who replicates from whom, and how well. */
 import { h, lazy } from "../dom.js";
-import { age, count, moment, seconds } from "../format.js";
+import { age, count, seconds } from "../format.js";
 import { isExcused, serverHealth } from "../health.js";
 import { linkState } from "../changes.js";
-import { treeRows } from "../topology.js";
-import { icon, mark, serverName } from "./parts.js";
-import { serverDetails } from "./server.js";
+import { serverHref } from "../route.js";
+import { ROLE_WORDS, treeRows } from "../topology.js";
+import { icon, mark, menuButton, serverName } from "./parts.js";
 
-const ROLE_WORDS = {
-    primary: "Primary",
-    "co-primary": "Co-primary",
-    source: "Source",
-    replica: "Replica",
-    lone: "Alone",
-};
-
-export function tree(state, cluster, actions) {
-    const rows = treeRows(cluster, state.folded);
-    return grid(state, rows, "Servers of the cluster; arrow keys move, Enter opens details", actions);
-}
-
-/** Servers that a recovery left behind and that now form clusters of their own. */
-export function leftBehindRows(state, { repair, servers }, actions) {
-    if (servers.length === 0) {
-        return null;
-    }
-    const rows = servers.map((server, i) => ({
-        server,
-        level: 0,
-        guides: [],
-        isLast: true,
-        role: "left behind",
-        hasReplicas: false,
-        hidden: 0,
-        position: i + 1,
-        siblings: servers.length,
-    }));
-    const when = moment(repair.endedAt ?? repair.startedAt, state.now);
-    return h(
-        "div",
-        { class: "lost-servers" },
-        h("h3", null, `Left behind by the recovery of ${when}`),
-        grid(state, rows, "Servers left behind", actions),
-    );
-}
-
-function grid(state, rows, label, actions) {
+/** @param matches the servers to list without their hierarchy; null for the whole tree */
+export function tree(state, cluster, matches, actions) {
+    const rows = matches
+        ? treeRows(cluster, new Set())
+              .filter((r) => matches.has(r.server))
+              .map((r, i) => ({
+                  ...r,
+                  level: 0,
+                  guides: [],
+                  hasReplicas: false,
+                  position: i + 1,
+                  siblings: matches.size,
+              }))
+        : treeRows(cluster, state.folded);
     const tabStop = rows.some((r) => r.server.key === state.focusedRow) ? state.focusedRow : rows[0]?.server.key;
     return h(
         "div",
         {
             class: rows.some((r) => r.server.dataCenter) ? "tree" : "tree no-places",
             role: "treegrid",
-            "aria-label": label,
+            "aria-label": "Servers; arrow keys move, Enter opens a server",
             glide: true,
             onkeydown: (e) => onKey(e, rows, actions),
         },
         columnHeads(),
         rows.map((r) => {
             const { key } = r.server;
-            const isOpen = state.opened.has(key);
             const shape = [
                 r.level,
                 r.isLast,
@@ -71,14 +45,13 @@ function grid(state, rows, label, actions) {
                 r.hasReplicas,
             ].join("|");
             const now = r.server.reachable === false ? Math.round((state.now + state.clockOffset) / 1000) * 1000 : 0;
-            const details = isOpen ? (state.details.get(key) ?? null) : undefined;
-            return lazy(key, serverRow, r.server, shape, details, key === tabStop, now, actions);
+            return lazy(key, serverRow, r.server, shape, state.session.mayWrite, key === tabStop, now, actions);
         }),
     );
 }
 
 function columnHeads() {
-    const names = ["Server", "Replication", "Lag", "Version", "Place"];
+    const names = ["Server", "Replication", "Lag", "Version", "Data center"];
     return h(
         "div",
         { class: "tree-heads", role: "row", key: " heads" },
@@ -87,13 +60,12 @@ function columnHeads() {
 }
 
 /**
- * @param details undefined for a closed row, null while they are read
  * @param now the server's time in whole seconds, given in milliseconds; 0 for rows that show no age
  */
-function serverRow(server, shapeText, details, isTabStop, now, actions) {
+function serverRow(server, shapeText, mayWrite, isTabStop, now, actions) {
     const shape = readShape(shapeText);
     const health = serverHealth(server);
-    const classes = ["server", health, shape.role.replace(" ", "-"), isExcused(server) ? "excused" : ""];
+    const classes = ["server", health, shape.role, isExcused(server) ? "excused" : ""];
     return h(
         "div",
         {
@@ -107,19 +79,23 @@ function serverRow(server, shapeText, details, isTabStop, now, actions) {
             "aria-setsize": shape.siblings,
             "aria-expanded": shape.hasReplicas ? shape.hidden === 0 : undefined,
             flash: [health, server.above, server.readOnly, linkState(server), shape.role].join(),
-            onclick: (event) => onClick(event, server.key, actions),
+            onfocus: () => actions.focusRow(server.key),
         },
         h(
             "div",
             { class: "server-cell", role: "rowheader" },
             guides(shape, server),
+            mayWrite && menuButton(server.key, actions),
             h("span", { class: "server-main" }, nameLine(server, shape, health, actions), marks(server, shape, now)),
         ),
         h("div", { class: "link-cell", role: "gridcell" }, replication(server)),
         h("div", { class: "lag-cell", role: "gridcell" }, lag(server)),
-        h("div", { class: "version-cell", role: "gridcell" }, server.version ?? "not known"),
+        h(
+            "div",
+            { class: "version-cell", role: "gridcell", title: server.version },
+            server.version?.split("-")[0] ?? "unknown",
+        ),
         h("div", { class: "place-cell", role: "gridcell" }, h("bdi", null, server.dataCenter || "–")),
-        details === undefined ? null : serverDetails(server, details, now || Date.now()),
     );
 }
 
@@ -157,9 +133,9 @@ function nameLine(server, shape, health, actions) {
         "span",
         { class: "name-line" },
         icon(health, "health-icon"),
-        serverName(server.key),
+        h("a", { href: serverHref(server.key), tabindex: "-1" }, serverName(server.key)),
         server.alias ? h("bdi", { class: "quiet-name" }, server.alias) : null,
-        h("span", { class: `role ${shape.role.replace(" ", "-")}` }, ROLE_WORDS[shape.role] ?? "Left behind"),
+        h("span", { class: `role ${shape.role}` }, ROLE_WORDS[shape.role]),
         shape.hasReplicas && shape.level + shape.hidden > 0 ? foldButton(server.key, shape, actions) : null,
     );
 }
@@ -187,14 +163,17 @@ function marks(server, shape, now) {
     const heads = shape.role === "primary" || shape.role === "co-primary";
     const shown = [
         server.reachable === false ? unreachable(server, now) : null,
-        server.reachable === null ? mark("unknown", "not reached yet") : null,
+        server.reachable === null ? mark("unknown", "not probed yet") : null,
         writability(server, heads),
-        server.hasErrantGtids ? mark("warning", "errant GTID", "It has transactions that its source has not") : null,
+        server.leftBehind?.state === "fenced" ? mark("quiet", "fenced") : null,
+        server.hasErrantGtids ? mark("warning", "errant GTID", "Has transactions that its source lacks") : null,
         server.replication?.isDetached ? mark("warning", "detached") : null,
         server.promotionRule === "neutral" ? null : promotion(server),
         server.downtime ? mark("quiet", `downtime: ${server.downtime.reason || "no reason given"}`) : null,
         server.maintenance ? mark("quiet", `maintenance: ${server.maintenance.reason || "no reason given"}`) : null,
-        server.logsUpdates === false && !heads ? mark("quiet", "logs no updates", "Cannot have replicas") : null,
+        server.logsUpdates === false && !heads
+            ? mark("quiet", "log_replica_updates off", "Cannot have replicas")
+            : null,
     ].filter(Boolean);
     return h("span", { class: "marks" }, shown);
 }
@@ -206,10 +185,10 @@ function unreachable(server, now) {
 }
 
 function writability(server, heads) {
-    if (server.readOnly === null) {
+    if (server.readOnly === null || (server.readOnly && server.replication && !heads)) {
         return null;
     }
-    const was = server.reachable === false ? ", last seen" : "";
+    const was = server.reachable === false ? " when last seen" : "";
     if (server.readOnly) {
         return h("span", { class: `mark ${heads && !was ? "warning" : "quiet"}` }, icon("readonly"), `read-only${was}`);
     }
@@ -223,24 +202,18 @@ function writability(server, heads) {
 
 function promotion({ promotionRule: rule, reachable }) {
     const isWanted = reachable === true && (rule === "prefer" || rule === "must");
-    const words = {
-        must: "promote first",
-        prefer: "preferred",
-        prefer_not: "rather not promoted",
-        must_not: "never promoted",
-    };
-    return mark(isWanted ? "accent" : "quiet", words[rule] ?? rule, `Promotion rule ${rule}`);
+    return mark(isWanted ? "accent" : "quiet", rule, `Promotion rule ${rule}`);
 }
 
 function replication(server) {
     const link = server.replication;
     if (link === null) {
         const inGroup = server.groupState && server.reachable === true;
-        const words = inGroup ? `${server.groupState.toLowerCase()} in its group` : "not known";
+        const words = inGroup ? `${server.groupState.toLowerCase()} in its group` : "unknown";
         return h("span", { class: "quiet" }, server.above === null && !inGroup ? "–" : words);
     }
     if (server.reachable !== true) {
-        return h("span", { class: "quiet" }, "not known");
+        return h("span", { class: "quiet" }, "unknown");
     }
     const state = linkState(server);
     return h(
@@ -266,13 +239,6 @@ function lag(server) {
     ];
 }
 
-function onClick(event, key, actions) {
-    if (!event.target.closest(".details") && getSelection().isCollapsed) {
-        actions.focusRow(key);
-        actions.toggleDetails(key);
-    }
-}
-
 function onKey(event, rows, actions) {
     const at = rows.findIndex((r) => r.server.key === event.target.dataset.key);
     if (at < 0) {
@@ -287,8 +253,7 @@ function onKey(event, rows, actions) {
         ArrowLeft: () =>
             row.hasReplicas && row.hidden === 0 ? actions.fold(row.server.key) : focusParent(event, rows, at),
         ArrowRight: () => (row.hidden > 0 ? actions.unfold(row.server.key) : focusRow(event, rows[at + 1])),
-        Enter: () => actions.toggleDetails(row.server.key),
-        " ": () => actions.toggleDetails(row.server.key),
+        Enter: () => (location.hash = serverHref(row.server.key)),
     }[event.key];
     if (handled) {
         event.preventDefault();

@@ -30,7 +30,7 @@ public final class Operator {
     }
 
     /** Where the node answers. */
-    String uri() {
+    public String uri() {
         return "http://" + address.getAddress().getHostAddress() + ":" + address.getPort();
     }
 

@@ -1,6 +1,5 @@
 package io.quorate.api.v2;
 
-import io.quorate.operations.executor.StepReport;
 import java.util.List;
 import java.util.Optional;
 
@@ -17,16 +16,4 @@ public record OperationProgressDocument(
             String what,
             long millis,
             @Says("Null if the step succeeded.") Optional<String> error) {}
-
-    public static OperationProgressDocument of(List<StepReport> reports) {
-        return new OperationProgressDocument(reports.stream()
-                .map(report -> new FinishedStep(
-                        report.step().key().toString(),
-                        report.step().describe(),
-                        report.took().toMillis(),
-                        report.outcome().isDone()
-                                ? Optional.empty()
-                                : Optional.of(report.outcome().reason())))
-                .toList());
-    }
 }

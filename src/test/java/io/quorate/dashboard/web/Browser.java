@@ -13,6 +13,10 @@ import java.util.logging.Level;
 import java.util.logging.Logger;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Assumptions;
+import org.openqa.selenium.By;
+import org.openqa.selenium.Keys;
+import org.openqa.selenium.OutputType;
+import org.openqa.selenium.WebElement;
 import org.openqa.selenium.chrome.ChromeDriver;
 import org.openqa.selenium.chrome.ChromeDriverService;
 import org.openqa.selenium.chrome.ChromeOptions;
@@ -25,7 +29,7 @@ import org.openqa.selenium.logging.LoggingPreferences;
  * A headless Chromium of this machine, with a profile of its own that is deleted afterwards. It can reach this machine
  * only: a page that asks for anything else fails.
  */
-final class Browser implements AutoCloseable {
+public final class Browser implements AutoCloseable {
 
     private static final List<String> BROWSERS =
             List.of("/usr/bin/chromium", "/usr/bin/chromium-browser", "/usr/bin/google-chrome", "/snap/bin/chromium");
@@ -44,7 +48,7 @@ final class Browser implements AutoCloseable {
     }
 
     /** Aborts the test when this machine has no Chromium, or no driver for it. */
-    static Browser open() {
+    public static Browser open() {
         Path binary = find("CHROMIUM", BROWSERS);
         Path driverBinary = find("CHROMEDRIVER", DRIVERS);
         Path profile = temporaryFolder();
@@ -55,7 +59,7 @@ final class Browser implements AutoCloseable {
         options.setBinary(binary.toFile());
         options.addArguments(
                 "--headless",
-                "--no-sandbox",
+                "--disable-quic",
                 "--disable-gpu",
                 "--no-first-run",
                 "--disable-background-networking",
@@ -63,9 +67,12 @@ final class Browser implements AutoCloseable {
                 "--disable-sync",
                 "--disable-dev-shm-usage",
                 "--no-proxy-server",
-                "--host-resolver-rules=MAP *.test 127.0.0.1, MAP * ~NOTFOUND, EXCLUDE 127.0.0.1",
+                "--host-resolver-rules=MAP *.test 127.0.0.1, MAP * ~NOTFOUND, EXCLUDE 127.*.*.*",
                 "--window-size=1440,900",
                 "--user-data-dir=" + profile);
+        if (System.getProperty("user.name").equals("root")) {
+            options.addArguments("--no-sandbox");
+        }
         options.setCapability("goog:loggingPrefs", logs);
         ChromeDriverService service = new ChromeDriverService.Builder()
                 .usingDriverExecutable(driverBinary.toFile())
@@ -94,7 +101,7 @@ final class Browser implements AutoCloseable {
         }
     }
 
-    void go(String address) {
+    public void go(String address) {
         driver.get(address);
     }
 
@@ -103,7 +110,7 @@ final class Browser implements AutoCloseable {
     }
 
     /** The texts of all elements that match, as a person sees them. */
-    List<String> texts(String selector) {
+    public List<String> texts(String selector) {
         return texts("return [...document.querySelectorAll(arguments[0])].map(e => e.innerText)", selector);
     }
 
@@ -141,7 +148,7 @@ final class Browser implements AutoCloseable {
     }
 
     /** What a promise in the page comes to, as text. */
-    String resolved(String expression) {
+    public String resolved(String expression) {
         driver.manage().timeouts().scriptTimeout(Duration.ofSeconds(60));
         return String.valueOf(driver.executeAsyncScript("const done = arguments[0]; (" + expression
                 + ").then(v => done(String(v)), e => done('failed: ' + e))"));
@@ -150,6 +157,41 @@ final class Browser implements AutoCloseable {
     /** Keys for whatever has the focus when they arrive: the page may draw that element anew at any moment. */
     void press(CharSequence... keys) {
         new Actions(driver).sendKeys(keys).perform();
+    }
+
+    /** Presses the mouse button on one element and moves the pointer to another. */
+    void drag(String from, String to) {
+        new Actions(driver).clickAndHold(find(from)).moveByOffset(12, 0).perform();
+        new Actions(driver).moveToElement(find(to)).perform();
+    }
+
+    void drop() {
+        new Actions(driver).release().perform();
+    }
+
+    /** Replaces the text of an input, or picks the option that starts with the text. */
+    void type(String selector, String text) {
+        WebElement field = find(selector);
+        if (field.getTagName().equals("input")) {
+            field.sendKeys(Keys.chord(Keys.CONTROL, "a"), Keys.DELETE);
+        }
+        field.sendKeys(text);
+    }
+
+    private WebElement find(String selector) {
+        return driver.findElement(By.cssSelector(selector));
+    }
+
+    void run(String script) {
+        driver.executeScript(script);
+    }
+
+    byte[] screenshot() {
+        return driver.getScreenshotAs(OutputType.BYTES);
+    }
+
+    public void clearCache() {
+        driver.executeCdpCommand("Network.clearBrowserCache", Map.of());
     }
 
     void resize(int width, int height) {

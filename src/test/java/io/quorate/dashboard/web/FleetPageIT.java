@@ -77,7 +77,7 @@ class FleetPageIT {
     }
 
     private String row(String key) {
-        return browser.text("[data-key='" + key + "']");
+        return browser.text(".server[data-key='" + key + "']");
     }
 
     @Test
@@ -86,7 +86,7 @@ class FleetPageIT {
 
         assertThat(browser.texts(".cluster-title")).containsExactly("pay1:3306", "shop");
         assertThat(browser.texts(".health-word")).containsExactly("Warning", "OK");
-        assertThat(browser.text(".cluster.warning .cluster-reason")).isEqualTo("pay2:3306 does not replicate");
+        assertThat(browser.text(".cluster.warning .cluster-reason")).isEqualTo("pay2:3306 is not replicating");
         assertThat(browser.text(".node")).contains("node1", "leader");
         assertNoComplaints();
     }
@@ -95,17 +95,14 @@ class FleetPageIT {
     void tellsWhetherEachClusterWouldBeRecoveredAndWhyNot() {
         open("#/cluster/pay1%3A3306");
 
-        eventually(() -> assertThat(browser.texts(".cluster-readiness"))
-                .containsExactly(
-                        "Would not be recovered: No replica testifies to the failure: 1 stopped by somebody (and 1"
-                                + " more gate is shut)",
-                        "db2:3306 would take over from db1:3306"));
-        browser.click(".readiness-toggle");
-        eventually(() -> assertThat(browser.texts(".gate.fail .gate-question"))
-                .containsExactly("Is the failure confirmed?", "Does a filter cover the cluster?"));
-        assertThat(browser.text(".gate.fail:nth-child(7) code"))
-                .startsWith("quorate-client policy pay1:3306 set recoverPrimary=true");
-        assertThat(browser.texts(".gate.pass .gate-question")).contains("Are automatic recoveries allowed at all?");
+        WebUser user = new WebUser(browser);
+        user.sees(".cluster.warning .cluster-readiness .warning");
+        user.sees(".cluster.ok .cluster-readiness .ok");
+        user.click(".readiness[data-state=not_ready] a");
+
+        user.sees("tr:has([data-gate].fail) pre", "quorate-client policy pay1:3306 set recoverPrimary=true");
+        assertThat(browser.texts("[data-gate].fail")).hasSize(2);
+        assertThat(browser.texts("[data-gate].pass")).isNotEmpty();
         assertNoComplaints();
     }
 
@@ -119,10 +116,7 @@ class FleetPageIT {
 
         assertThat(browser.texts(".cluster-title")).contains("shop", "out1:3306");
         assertThat(browser.texts(".cluster.warning .cluster-reason"))
-                .anySatisfy(reason -> assertThat(reason)
-                        .contains(
-                                "claims the alias 'shop', which db1:3306 has and keeps",
-                                "set-cluster-alias out1:3306"));
+                .anySatisfy(reason -> assertThat(reason).contains("shop", "db1:3306", "set-cluster-alias out1:3306"));
         assertNoComplaints();
     }
 
@@ -143,7 +137,7 @@ class FleetPageIT {
 
         assertThat(browser.text("h1")).isEqualTo("shop");
         assertThat(row("db1:3306")).contains("Primary", "writable", "8.0.31", "dc1");
-        assertThat(row("db2:3306")).contains("Replica", "read-only", "replicating", "0 s");
+        assertThat(row("db2:3306")).contains("Replica", "replicating", "0 s");
         assertThat(browser.value("[...document.querySelectorAll('.server')].map(r => r.ariaLevel)"))
                 .isEqualTo("1,2,2");
         assertNoComplaints();
@@ -159,10 +153,11 @@ class FleetPageIT {
                 seen(brokenReplica("db2", "db1")),
                 seen(replica("db3", "db1"))));
 
-        eventually(() -> assertThat(row("db1:3306")).contains("Unreachable", "writable, last seen"));
-        assertThat(browser.text(".verdict")).contains("Failing", "The primary db1:3306 does not answer");
+        eventually(() -> assertThat(row("db1:3306")).contains("Unreachable", "writable when last seen"));
+        assertThat(browser.text(".verdict")).contains("Failing", "The primary db1:3306 is unreachable");
         assertThat(row("db2:3306")).contains("stopped", "Duplicate entry '1' & more");
-        assertThat(browser.text(".log-lines")).contains("db1:3306 does not answer: connection refused");
+        browser.click(".log-toggle");
+        new WebUser(browser).sees(".log-lines", "db1:3306 is unreachable: connection refused");
         assertNoComplaints();
     }
 
@@ -177,7 +172,8 @@ class FleetPageIT {
 
         eventually(() -> assertThat(browser.texts(".server-cell .server-name"))
                 .containsExactly("db2:3306", "db3:3306", "db1:3306"));
-        assertThat(browser.text(".lost-servers")).contains("Left behind by the recovery", "db1:3306", "Unreachable");
+        eventually(() -> assertThat(row("db1:3306")).contains("Former primary", "Unreachable"));
+        assertThat(browser.texts(".cluster-title")).containsExactly("pay1:3306", "shop");
         assertNoComplaints();
     }
 
@@ -191,17 +187,18 @@ class FleetPageIT {
         node.step(340, "db2:3306: make it writable: 28 ms");
         node.endRecovery(612, "db2", "db3");
 
-        eventually(() -> assertThat(browser.text(".recovery-head")).contains("db2:3306 took the place of db1:3306"));
+        eventually(() -> assertThat(browser.text(".recovery-head")).contains("db2:3306 replaced db1:3306"));
         assertThat(browser.text(".recovery-span")).isEqualTo("612 ms");
         assertThat(browser.texts(".step-ms")).containsExactly("+12 ms", "+340 ms");
         assertThat(browser.texts(".step-message"))
                 .containsExactly("db2:3306: chosen, most advanced", "db2:3306: make it writable: 28 ms");
-        assertThat(browser.text(".lost")).contains("1 replica could not follow: db3:3306");
+        assertThat(browser.text(".lost")).contains("1 replica could not be repointed: db3:3306");
         browser.click(".recovery summary");
-        assertThat(browser.text(".recovery .evidence")).isEqualTo("all 2 replicas lost it");
+        assertThat(browser.text(".recovery .bullets")).isEqualTo("all 2 replicas lost it");
 
-        browser.click(".recovery-foot button");
-        eventually(() -> assertThat(browser.value("document.activeElement.id")).isEqualTo("ack-comment"));
+        new WebUser(browser).click(".recovery-foot button");
+        eventually(
+                () -> assertThat(browser.value("document.activeElement.name")).isEqualTo("comment"));
         browser.press("power supply replaced", Keys.ENTER);
 
         eventually(() -> assertThat(browser.text(".acknowledged")).contains("power supply replaced"));
@@ -237,14 +234,14 @@ class FleetPageIT {
         String dark = ground();
         assertThat(dark).isNotEqualTo(light);
 
-        browser.click(".bar button.plain");
+        browser.click(".bar button.theme");
         eventually(() -> assertThat(ground()).isEqualTo(light));
         browser.reload();
         assertThat(ground()).isEqualTo(light);
 
-        eventually(() -> assertThat(browser.value("document.querySelector('.bar button.plain') !== null"))
+        eventually(() -> assertThat(browser.value("document.querySelector('.bar button.theme') !== null"))
                 .isEqualTo("true"));
-        browser.click(".bar button.plain");
+        browser.click(".bar button.theme");
         browser.preferColors("light");
         eventually(() -> assertThat(ground()).isEqualTo(dark));
         browser.value("localStorage.clear()");
@@ -262,8 +259,6 @@ class FleetPageIT {
         browser.value("document.querySelector('.server').focus()");
         browser.press(Keys.ARROW_DOWN);
         eventually(() -> assertThat(focusedRow()).isEqualTo("db2:3306"));
-        browser.press(Keys.ENTER);
-        eventually(() -> assertThat(row("db2:3306")).contains("GTIDs executed", "Source\ndb1:3306"));
         browser.press(Keys.ARROW_LEFT);
         eventually(() -> assertThat(focusedRow()).isEqualTo("db1:3306"));
         browser.press(Keys.ARROW_LEFT);
@@ -271,6 +266,8 @@ class FleetPageIT {
         assertThat(row("db1:3306")).contains("2 servers");
         browser.press(Keys.ARROW_RIGHT);
         eventually(() -> assertThat(browser.texts(".server")).hasSize(3));
+        browser.press(Keys.ENTER);
+        eventually(() -> assertThat(browser.text("h1")).isEqualTo("db1:3306"));
         assertNoComplaints();
     }
 
@@ -287,7 +284,7 @@ class FleetPageIT {
                 .isEqualTo("true");
         assertThat(browser.value("getComputedStyle(document.querySelector('.clusters')).display"))
                 .isEqualTo("none");
-        browser.click(".back");
+        browser.click(".brand");
         eventually(() -> assertThat(browser.texts(".cluster-title")).hasSize(2));
         assertThat(browser.value("document.documentElement.scrollWidth <= innerWidth"))
                 .isEqualTo("true");
@@ -299,8 +296,8 @@ class FleetPageIT {
         open("#/cluster/shop");
 
         node.stopServer();
-        eventually(() -> assertThat(browser.text(".connection")).startsWith("Not live"));
-        eventually(() -> assertThat(browser.text(".notices")).contains("What you see may be old"));
+        eventually(() -> assertThat(browser.text(".connection")).startsWith("Disconnected"));
+        eventually(() -> assertThat(browser.text(".notices")).contains("may be out of date"));
         node.readModel.publish(topology("db1:3306", seen(primary("db1", "shop"))));
         node.startServerAgain();
 

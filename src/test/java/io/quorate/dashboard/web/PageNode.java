@@ -4,6 +4,7 @@ import akka.actor.typed.ActorSystem;
 import akka.actor.typed.javadsl.Behaviors;
 import com.typesafe.config.ConfigFactory;
 import io.quorate.analysis.AnalysisSettings;
+import io.quorate.http.Authentication;
 import io.quorate.http.Settings;
 import io.quorate.http.server.HttpServer;
 import io.quorate.model.BinlogCoordinates;
@@ -63,10 +64,11 @@ final class PageNode implements AutoCloseable {
             InstantSource.fixed(NOW));
     private final Ports ports = new Ports(
             readModel, log, new NoDiscovery(), new NoRecovery(foresight()), new NoNames(), InstantSource.fixed(NOW));
+    private Authentication authentication = Authentication.NONE;
     private HttpServer server = start(0);
 
     private HttpServer start(int port) {
-        return await(HttpServer.start(system, Settings.onLoopback(port), ports));
+        return await(HttpServer.start(system, Settings.onLoopback(port).with(authentication), ports));
     }
 
     String address() {
@@ -80,6 +82,12 @@ final class PageNode implements AutoCloseable {
 
     void startServerAgain() {
         server = start(server.address().getPort());
+    }
+
+    void makeReadOnly() {
+        stopServer();
+        authentication = new Authentication(Authentication.Method.NONE, true, "", "", "", List.of(), List.of());
+        startServerAgain();
     }
 
     void apply(Change change) {

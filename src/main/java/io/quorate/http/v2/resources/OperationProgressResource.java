@@ -1,10 +1,13 @@
 package io.quorate.http.v2.resources;
 
 import io.quorate.api.v2.OperationProgressDocument;
+import io.quorate.api.v2.OperationProgressDocument.FinishedStep;
 import io.quorate.http.v2.Endpoint;
 import io.quorate.http.v2.Reply;
+import io.quorate.operations.executor.StepReport;
 import io.quorate.service.port.OperationCommands;
 import java.util.List;
+import java.util.Optional;
 
 /** Reports the steps of an operation while its request is still open. */
 record OperationProgressResource(OperationCommands operations) {
@@ -16,6 +19,18 @@ record OperationProgressResource(OperationCommands operations) {
                 .answers(OperationProgressDocument.class)
                 .asks(call -> operations
                         .progress(call.path("id"))
-                        .thenApply(steps -> Reply.of(OperationProgressDocument.of(steps)))));
+                        .thenApply(steps -> Reply.of(new OperationProgressDocument(steps.stream()
+                                .map(OperationProgressResource::step)
+                                .toList())))));
+    }
+
+    private static FinishedStep step(StepReport report) {
+        return new FinishedStep(
+                report.step().key().toString(),
+                report.step().describe(),
+                report.took().toMillis(),
+                report.outcome().isDone()
+                        ? Optional.empty()
+                        : Optional.of(report.outcome().reason()));
     }
 }

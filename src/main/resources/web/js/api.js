@@ -1,0 +1,73 @@
+/** Requests to API v2. They never throw: the result holds data or a problem. */
+/** @import { Problem, Request, Resource } from "./types.js" */
+
+const READ_TIMEOUT_MS = 15_000;
+
+/**
+ * A template tag that URL-encodes its values.
+ * @param {TemplateStringsArray} parts
+ * @param {...string} values
+ */
+export function path(parts, ...values) {
+    return String.raw(parts, ...values.map(encodeURIComponent));
+}
+
+/** @type {(base: string, query: Record<string, string | undefined>) => string} */
+export function withQuery(base, query) {
+    const given = Object.entries(query).flatMap(([name, value]) => (value ? [path`${name}=${value}`] : []));
+    return given.length === 0 ? base : `${base}?${given.join("&")}`;
+}
+
+/** @type {(request: Request, requestId?: string) => Promise<Resource>} */
+export async function send({ method, path, body }, requestId) {
+    // The browser would resolve such a name, and the request would reach the parent resource.
+    if (/\/\.{0,2}(\/|\?|$)/.test(path)) {
+        const detail = 'A name cannot be empty, "." or "..".';
+        return { problem: { code: "invalid-parameter", status: 400, detail, remedy: "" } };
+    }
+    try {
+        const response = await fetch(`api/v2/${path}`, {
+            method,
+            headers: {
+                Accept: "application/json",
+                ...(body && { "Content-Type": "application/json" }),
+                ...(requestId && { "X-Request-Id": requestId }),
+            },
+            body: body && JSON.stringify(body),
+            cache: "no-store",
+            signal: method === "GET" ? AbortSignal.timeout(READ_TIMEOUT_MS) : undefined,
+        });
+        if (response.ok) {
+            return { data: response.status === 204 ? {} : await response.json() };
+        }
+        const json = await response.json().catch(() => null);
+        // The remedy for invalid input addresses programmers.
+        const remedy = response.status === 400 ? "Correct the value and try again." : json?.remedy;
+        return json?.type
+            ? { problem: { ...json, remedy, code: json.type.split(":").pop() } }
+            : noResponse(`The node or a proxy returned HTTP ${response.status}.`);
+    } catch {
+        return noResponse("The node did not respond.");
+    }
+}
+
+/** @param {string} detail */
+function noResponse(detail) {
+    return { problem: { code: "no-response", status: 0, detail, remedy: "Check the connection to the node." } };
+}
+
+/** @param {Request} request */
+export function dryRun(request) {
+    return send({ ...request, path: `${request.path}?dryRun=true` });
+}
+
+/**
+ * Only "refused" means that nothing was changed.
+ * @param {Problem} problem
+ */
+export function outcomeOf({ code, status }) {
+    if (status === 0 || status === 504) {
+        return "unknown";
+    }
+    return status === 500 || status === 502 || code === "not-recovered" ? "failed" : "refused";
+}

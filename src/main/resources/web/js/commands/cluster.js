@@ -1,0 +1,158 @@
+/** Commands on a cluster. */
+/** @import { Cluster, Command, CommandGroup, Json, Step } from "../types.js" */
+import { dryRun, path, send } from "../api.js";
+import { clusterHref } from "../route.js";
+import { PERIOD_FIELDS, periodBody, targetField } from "./fields.js";
+
+/** @type {(cluster: Cluster, kind: string, label: string) => Command} */
+function promotion(cluster, kind, label) {
+    const replicas = cluster.servers.filter((server) => server.key !== cluster.primary && !server.leftBehind);
+    return {
+        id: kind,
+        label,
+        subject: cluster.alias || cluster.name,
+        fields: [targetField("New primary", replicas, "Best candidate")],
+        request: ({ target }) => ({
+            method: "POST",
+            path: path`clusters/${cluster.name}/${kind}`,
+            body: { target: target || undefined },
+        }),
+        preview: dryRun,
+        recovers: cluster,
+    };
+}
+
+/** @type {(cluster: Cluster, target?: string) => Command} */
+export function takeover(cluster, target) {
+    const command = promotion(cluster, "takeover", "Planned takeover");
+    return {
+        ...command,
+        description: "Sets the primary read-only, waits for a replica to catch up, and promotes it. Writes pause.",
+        fields: command.fields?.map((field) => ({ ...field, value: target })),
+    };
+}
+
+/** @type {(cluster: Cluster) => Command} */
+export function forceFailover(cluster) {
+    return {
+        ...promotion(cluster, "failover", "Force failover"),
+        description: "Replaces the primary as if it were dead. Transactions that no replica has received are lost.",
+        isDestructive: true,
+    };
+}
+
+/** @type {(cluster: Cluster, key: string) => Command} */
+export function recover(cluster, key) {
+    return {
+        id: "recover",
+        label: "Recover",
+        subject: key,
+        description: "Starts the recovery of this failed server, even if automatic recovery is disabled or blocked.",
+        request: () => ({ method: "POST", path: "recoveries", body: { instance: key } }),
+        preview: () => expectedRecovery(key),
+        isDestructive: true,
+        recovers: cluster,
+    };
+}
+
+/**
+ * Recoveries have no dry run; the leader's explanation and readiness report give the expected plan.
+ * @param {string} key
+ */
+async function expectedRecovery(key) {
+    const { data, problem } = await send({ method: "GET", path: path`clusters/${key}/why?consistency=leader` });
+    const failure = data?.failures.find((/** @type {Json} */ entry) => entry.instance === key);
+    if (!failure) {
+        const detail = `The leader has diagnosed no failure of ${key}.`;
+        return { problem: problem ?? { code: "no-failure", status: 422, detail, remedy: "" } };
+    }
+    /** @type {Json[]} */
+    const checks = failure.checks;
+    const risks = [
+        ...failure.losses,
+        ...checks.filter((check) => check.result === "fail").map((check) => check.seen),
+        "The recovery probes the replicas again and may choose other steps.",
+    ];
+    const readiness = await send({ method: "GET", path: path`clusters/${key}/readiness?consistency=leader` });
+    if (readiness.problem) {
+        return readiness;
+    }
+    const steps = recoverySteps(readiness.data, key);
+    const operation = failure.successor ? `Replace ${key} with ${failure.successor}` : `Recover ${key}`;
+    return { data: { operation, steps, left: failure.left, tree: [], risks } };
+}
+
+/** @type {(readiness: Json, key: string) => Step[]} */
+export function recoverySteps(readiness, key) {
+    const sources = readiness ? [readiness.primary, ...readiness.intermediates] : [];
+    return sources.find((source) => source?.instance === key)?.steps ?? [];
+}
+
+/** @type {(cluster: Cluster, setting: Json) => Command} */
+export function setPolicy(cluster, { name, value, expected, description }) {
+    return {
+        id: "set-policy",
+        label: "Change policy",
+        subject: cluster.alias || cluster.name,
+        description,
+        fields: [
+            { name, label: name, value, isOptional: true, hint: `Value: ${expected}. Leave empty to inherit it.` },
+        ],
+        request: (values) => ({
+            method: "PATCH",
+            path: path`clusters/${cluster.name}/policy`,
+            body: { settings: { [name]: values[name] || null } },
+        }),
+    };
+}
+
+/** @type {(cluster: Cluster) => CommandGroup[]} */
+export function clusterCommands(cluster) {
+    const subject = cluster.alias || cluster.name;
+    const base = path`clusters/${cluster.name}`;
+    /** @type {Command[]} */
+    const monitoring = [
+        {
+            id: "set-alias",
+            label: "Set alias",
+            subject,
+            description: "Recovery filters and published keys use the alias. Leave it empty to remove a manual alias.",
+            fields: [
+                { name: "alias", label: "Alias", isOptional: true, value: subject === cluster.name ? "" : subject },
+            ],
+            request: ({ alias }) => ({
+                path: `${base}/alias`,
+                ...(alias ? { method: "PUT", body: { alias } } : { method: "DELETE" }),
+            }),
+            next: () => clusterHref({ name: cluster.name }),
+        },
+        {
+            id: "begin-downtime",
+            label: "Begin downtime",
+            subject,
+            description: "Suspends automatic recovery for all servers of the cluster.",
+            fields: PERIOD_FIELDS,
+            request: (values) => ({ method: "PUT", path: `${base}/downtime`, body: periodBody(values) }),
+        },
+        {
+            id: "end-downtime",
+            label: "End downtime",
+            subject,
+            description: "Ends the cluster's downtime. Downtimes of single servers continue.",
+            request: () => ({ method: "DELETE", path: `${base}/downtime` }),
+        },
+        {
+            id: "forget",
+            label: "Forget cluster",
+            subject,
+            description: "Stops monitoring and recovering its servers. The servers are not changed.",
+            isDestructive: true,
+            request: () => ({ method: "DELETE", path: base }),
+            next: () => "#/",
+        },
+    ];
+    return [
+        { title: "Primary", commands: [takeover(cluster), forceFailover(cluster)] },
+        { title: "Monitoring", commands: monitoring },
+    ];
+}

@@ -1,0 +1,104 @@
+/** Commands that change what Quorate stores about a server, and not the server itself. */
+/** @import { Command, Server } from "../types.js" */
+import { path } from "../api.js";
+import { PERIOD_FIELDS, periodBody } from "./fields.js";
+
+/** @type {(server: Server, kind: "downtime" | "maintenance", description: string) => Command} */
+function period(server, kind, description) {
+    const resource = path`instances/${server.key}/${kind}`;
+    const active = server[kind];
+    return active
+        ? {
+              id: `end-${kind}`,
+              label: `End ${kind}`,
+              subject: server.key,
+              description: `Ends this server's own ${kind}. ${active.owner} gave the reason: ${active.reason}`,
+              request: () => ({ method: "DELETE", path: resource }),
+          }
+        : {
+              id: `begin-${kind}`,
+              label: `Begin ${kind}`,
+              subject: server.key,
+              description,
+              fields: PERIOD_FIELDS,
+              request: (values) => ({ method: "PUT", path: resource, body: periodBody(values) }),
+          };
+}
+
+/** @type {(key: string) => Command} */
+export function setTag(key) {
+    return {
+        id: "set-tag",
+        label: "Set tag",
+        subject: key,
+        fields: [
+            { name: "tag", label: "Name" },
+            { name: "value", label: "Value", isOptional: true },
+        ],
+        request: ({ tag, value }) => ({ method: "PUT", path: path`instances/${key}/tags/${tag}`, body: { value } }),
+    };
+}
+
+/** @type {(key: string, tag: string) => Command} */
+export function removeTag(key, tag) {
+    return {
+        id: "remove-tag",
+        label: "Remove tag",
+        subject: key,
+        description: `Removes the tag ${tag}.`,
+        request: () => ({ method: "DELETE", path: path`instances/${key}/tags/${tag}` }),
+    };
+}
+
+/** @type {(server: Server) => Command} */
+function promotionRule({ key, promotionRule: value }) {
+    const rules = ["prefer", "neutral", "prefer_not", "must_not"].map((rule) => [rule, rule]);
+    const choices = [...rules, ["unset", "Remove the registered rule"]];
+    return {
+        id: "promotion-rule",
+        label: "Set promotion rule",
+        subject: key,
+        description: "Ranks this server in failovers. The rule expires after CandidateInstanceExpireMinutes.",
+        fields: [{ name: "rule", label: "Rule", value: value === "must" ? "prefer" : value, choices }],
+        request: ({ rule }) => ({
+            path: path`instances/${key}/candidate`,
+            ...(rule === "unset" ? { method: "DELETE" } : { method: "PUT", body: { promotionRule: rule } }),
+        }),
+    };
+}
+
+/** @type {(server: Server) => Command[]} */
+export function metadataCommands(server) {
+    const subject = server.key;
+    const base = path`instances/${subject}`;
+    const releaseFence = {
+        id: "release-fence",
+        label: "Release fence",
+        subject,
+        description: "Quorate stops keeping this server read-only. It may then accept writes beside the primary.",
+        isDestructive: true,
+        request: () => ({ method: "DELETE", path: `${base}/fence` }),
+    };
+    return [
+        period(server, "downtime", "Suspends automatic recovery of this server and hides its problems."),
+        period(server, "maintenance", "Locks the server against topology operations and failure analysis."),
+        promotionRule(server),
+        setTag(subject),
+        {
+            id: "refresh",
+            label: "Probe now",
+            subject,
+            description: "Reads the server's state without waiting for the next poll.",
+            request: () => ({ method: "POST", path: `${base}/refresh` }),
+        },
+        ...(server.leftBehind?.isFenced ? [releaseFence] : []),
+        {
+            id: "forget",
+            label: "Forget server",
+            subject,
+            description: "Stops monitoring the server. If it still replicates, it is discovered again later.",
+            isDestructive: true,
+            request: () => ({ method: "DELETE", path: base }),
+        },
+    ];
+}

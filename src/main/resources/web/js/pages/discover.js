@@ -1,0 +1,74 @@
+/** Adds a cluster and checks the topology account's privileges. An empty installation starts here. */
+/** @import { Actions, Json, State, View } from "../types.js" */
+import { path } from "../api.js";
+import { findCluster } from "../clusters.js";
+import { DISCOVER } from "../commands/fleet.js";
+import { h } from "../dom.js";
+import { count } from "../format.js";
+import { serverHealth, serverTrouble } from "../health.js";
+import { clusterHref } from "../route.js";
+import {
+    article,
+    bullets,
+    callout,
+    commandButton,
+    loaded,
+    section,
+    serverLink,
+    status,
+    table,
+} from "../views/widgets.js";
+
+/** @type {(state: State, actions: Actions) => View} */
+export function discoverPage(state, actions) {
+    return article(
+        state.clusters.size === 0 && !state.route.name ? "No clusters yet" : "Discover",
+        null,
+        h(
+            "div",
+            { class: "panel stack welcome" },
+            h("p", null, "Name any server of a cluster. Quorate finds the others and checks its privileges on each."),
+            h("p", { class: "hint" }, "The account in MySQLTopologyUser needs the grants in docs/getting-started.md."),
+            h(
+                "p",
+                null,
+                commandButton(state, actions, DISCOVER, "Discover a server") || "Discovery needs write access.",
+            ),
+        ),
+        state.route.name && result(state, actions),
+    );
+}
+
+/** @type {(state: State, actions: Actions) => View} */
+function result(state, actions) {
+    const cluster = findCluster(state, state.route.name);
+    if (!cluster) {
+        return h("p", { class: "hint loading" }, `Waiting for the first probe of ${state.route.name}…`);
+    }
+    return section(
+        `Found ${count(cluster.servers.length, "server", "servers")}`,
+        table(
+            "servers",
+            [
+                ["Server", (server) => serverLink(server.key)],
+                ["Source", (server) => serverLink(server.above)],
+                ["Version", (server) => server.version],
+                [
+                    "Status",
+                    (server) => [status(serverHealth(server), serverTrouble(server) || "OK"), " ", server.failure],
+                ],
+            ],
+            cluster.servers,
+        ),
+        loaded(actions.load(path`clusters/${cluster.name}/readiness`), ({ summary }) => grants(summary.warnings)),
+        h("p", null, h("a", { class: "open-cluster", href: clusterHref(cluster) }, "Open the cluster")),
+    );
+}
+
+/** @param {Json[]} warnings */
+function grants(warnings) {
+    const missing = warnings.filter(({ kind }) => kind === "missing_privilege").map(({ sentence }) => sentence);
+    return missing.length > 0
+        ? callout("warning", h("strong", null, "Missing grants"), bullets(missing))
+        : callout("ok", "No missing grants were detected on the reachable servers.");
+}

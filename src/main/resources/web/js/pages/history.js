@@ -1,0 +1,165 @@
+/** Recoveries, failure detections and the audit log. */
+/** @import { Actions, Json, State, View } from "../types.js" */
+/** @import { Column } from "../views/widgets.js" */
+import { path, withQuery } from "../api.js";
+import { acknowledge } from "../commands/fleet.js";
+import { h } from "../dom.js";
+import { span } from "../format.js";
+import { recoveryHref } from "../route.js";
+import { recoveryCards } from "../views/recovery.js";
+import {
+    article,
+    bullets,
+    callout,
+    clusterLink,
+    commandButton,
+    cursorOf,
+    facts,
+    filters,
+    loaded,
+    pagedTable,
+    serverLink,
+    serverLinks,
+    status,
+    time,
+} from "../views/widgets.js";
+import { readRecovery } from "../wire.js";
+
+/** @type {Column[]} */
+const FAILURE = [
+    ["Cluster", ({ failure }) => clusterLink(failure)],
+    ["Server", ({ failure }) => serverLink(failure.instance)],
+    ["Cause", ({ failure }) => h("code", { title: failure.description }, failure.command ?? failure.code)],
+];
+
+/** @type {(state: State, actions: Actions) => View} */
+export function recoveriesPage(state, actions) {
+    /** @type {Json[]} */
+    const blocked = actions.load("recoveries/blocked").data?.items ?? [];
+    return article(
+        "Recoveries",
+        filters(state, [
+            ["cluster", "Cluster"],
+            ["instance", "Server"],
+            ["state", "State", ["running", "successful", "failed"]],
+        ]),
+        blocked.map((b) => callout("warning", "The recovery of ", serverLink(b.instance), ` is blocked: ${b.reason}`)),
+        recoveryTable(state, actions, "recoveries"),
+    );
+}
+
+/** @type {(state: State, actions: Actions, resource: string) => View} */
+export function recoveryTable(state, actions, resource) {
+    /** @param {Json} row */
+    const acknowledgement = ({ uid, failure, result, acknowledgement: by }) =>
+        by
+            ? `${by.owner}: ${by.comment}`
+            : (result && commandButton(state, actions, acknowledge(uid, failure.instance))) || "no";
+    return pagedTable(state, actions, resource, "recoveries", [
+        ["Started", (row) => h("a", { href: recoveryHref(row.uid) }, time(row.startedAt))],
+        ["Result", resultOf],
+        ...FAILURE,
+        ["Promoted", (row) => serverLink(row.result?.successor)],
+        ["Duration", (row) => row.endedAt && span(Date.parse(row.endedAt) - Date.parse(row.startedAt))],
+        ["Acknowledged", acknowledgement],
+    ]);
+}
+
+/** @param {Json} recovery */
+function resultOf({ result }) {
+    if (!result) {
+        return status("recovering", "Running");
+    }
+    if (!result.isSuccessful) {
+        return status("failing", "Failed");
+    }
+    return result.loss ? status("warning", "Lost transactions") : status("ok", "Succeeded");
+}
+
+/** @type {(state: State, actions: Actions) => View} */
+export function recoveryPage(state, actions) {
+    const { name } = state.route;
+    const content = /^\d+$/.test(name) ? byNumber(state, actions, Number(name)) : details(state, actions, name);
+    return article("Recovery", null, content);
+}
+
+/**
+ * orchestrator's links name a recovery by its number.
+ * @type {(state: State, actions: Actions, id: number, cursor?: string) => View}
+ */
+function byNumber(state, actions, id, cursor) {
+    return loaded(actions.load(withQuery("recoveries", { limit: "1000", cursor }), 60_000), ({ items, next }) => {
+        const found = items.find((/** @type {Json} */ row) => row.id === id);
+        if (found) {
+            return details(state, actions, found.uid);
+        }
+        return next ? byNumber(state, actions, id, cursorOf(next)) : callout("warning", `There is no recovery ${id}.`);
+    });
+}
+
+/** @type {(state: State, actions: Actions, uid: string) => View} */
+function details(state, actions, uid) {
+    const live = state.recoveries.get(uid);
+    return loaded(actions.load(path`recoveries/${uid}`), (row) => [
+        row.result?.loss && callout("failing", "Lost transactions: ", h("code", null, row.result.loss.transactions)),
+        facts([
+            ["Result", resultOf(row)],
+            ["Cluster", clusterLink(row.failure)],
+            ["Changed servers", serverLinks(row.result?.participants ?? [])],
+            [
+                "Detection",
+                row.detectionId ? h("a", { href: `#/detections/${row.detectionId}` }, row.detectionId) : null,
+            ],
+            ["UID", h("code", null, uid)],
+        ]),
+        live
+            ? recoveryCards(state, [live], actions)
+            : loaded(actions.load(path`recovery/${uid}`), (json) =>
+                  recoveryCards(state, [readRecovery(json)], actions),
+              ),
+    ]);
+}
+
+/** @type {(state: State, actions: Actions) => View} */
+export function detectionsPage(state, actions) {
+    const id = state.route.name;
+    /** @type {Column[]} */
+    const columns = [
+        ["Detected", (row) => h("a", { href: `#/detections/${row.id}` }, time(row.at))],
+        ...FAILURE,
+        ["Description", (row) => row.failure.description],
+        ["Recovery", (row) => (row.recoveryUid ? h("a", { href: recoveryHref(row.recoveryUid) }, "Timeline") : "none")],
+    ];
+    if (id) {
+        columns.push(["Node", (row) => row.node], ["Evidence", (row) => bullets(row.failure.evidence) || "none"]);
+        const view = (/** @type {Json} */ row) => facts(columns.map(([name, cell]) => [name, cell(row)]));
+        return article(`Detection ${id}`, null, loaded(actions.load(path`detections/${id}`), view));
+    }
+    return article(
+        "Detections",
+        filters(state, [
+            ["cluster", "Cluster"],
+            ["instance", "Server"],
+        ]),
+        pagedTable(state, actions, "detections", "detections", columns),
+    );
+}
+
+/** @type {(state: State, actions: Actions) => View} */
+export function auditPage(state, actions) {
+    return article(
+        "Audit",
+        filters(state, [
+            ["instance", "Server"],
+            ["type", "Type"],
+        ]),
+        pagedTable(state, actions, "audit", "audit entries", [
+            ["Time", (row) => time(row.at)],
+            ["Type", (row) => h("code", null, row.type)],
+            ["Server", (row) => serverLink(row.instance)],
+            ["User", (row) => row.by],
+            ["Message", (row) => row.message],
+        ]),
+        h("p", { class: "hint" }, "Entries are stored while AuditToBackendDB is enabled."),
+    );
+}

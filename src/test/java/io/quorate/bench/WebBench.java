@@ -1,0 +1,54 @@
+package io.quorate.bench;
+
+import io.quorate.dashboard.web.Browser;
+import io.quorate.dashboard.web.SampleFleet;
+import java.util.stream.DoubleStream;
+
+/**
+ * Time from navigation to the first painted frame that shows the fleet, in headless Chromium with an empty cache. The
+ * node serves a synthetic view of 1,000 servers on loopback.
+ *
+ * <p>Argument: page loads per figure (10), after three that warm the node up.
+ */
+public final class WebBench {
+
+    private static final int WARM_UPS = 3;
+    private static final String PAINTED = """
+            new Promise(done => new PerformanceObserver(list => list.getEntriesByName('fleet-painted')
+                .forEach(mark => done(mark.startTime))).observe({type: 'mark', buffered: true}))""";
+
+    private WebBench() {}
+
+    public static void main(String[] args) {
+        int runs = args.length > 0 ? Integer.parseInt(args[0]) : 10;
+        Report.begin("Web UI: 1,000 servers in 81 clusters");
+        try (SampleFleet fleet = new SampleFleet();
+                Browser browser = Browser.open()) {
+            Report.line("first paint, overview:     %s ms", measure(browser, fleet.address(), runs));
+            Report.line(
+                    "first paint, 200 replicas: %s ms", measure(browser, fleet.address() + "#/cluster/orders", runs));
+            Report.line(
+                    "graph of 200 replicas: %d cards, %s px high",
+                    browser.texts(".card").size(),
+                    browser.resolved("Promise.resolve(document.querySelector('.canvas').offsetHeight)"));
+        }
+        Report.line("load average after: %s", Machine.load());
+    }
+
+    private static String measure(Browser browser, String address, int runs) {
+        for (int i = 0; i < WARM_UPS; i++) {
+            load(browser, address);
+        }
+        return new Series(DoubleStream.generate(() -> load(browser, address))
+                        .limit(runs)
+                        .toArray())
+                .summary("%.0f");
+    }
+
+    private static double load(Browser browser, String address) {
+        browser.go("about:blank");
+        browser.clearCache();
+        browser.go(address);
+        return Double.parseDouble(browser.resolved(PAINTED));
+    }
+}

@@ -1,0 +1,62 @@
+package io.quorate.cluster;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.quorate.dashboard.web.Browser;
+import io.quorate.dashboard.web.WebUser;
+import io.quorate.sandbox.SandboxTopology;
+import io.quorate.sandbox.ServerDistribution;
+import io.quorate.sandbox.TestServers;
+import java.util.List;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+
+/** The web UI of a follower shows the leader's operation progress and the votes of all nodes. */
+@Tag("long")
+class WebOnFollowerIT {
+
+    @Test
+    void showsProgressAndVotesAndTransfersLeadership() {
+        try (Browser browser = Browser.open();
+                SandboxTopology servers = TestServers.topology(ServerDistribution.MYSQL_8_0)
+                        .replicas(1)
+                        .start();
+                LoopbackNetwork network = new LoopbackNetwork(3);
+                NodeGroup group = NodeGroup.of(network, options(servers))) {
+            group.nodes().forEach(node -> node.file().set("DataCenter", NodeFile.text("dc" + node.number())));
+            ClusterNode follower = group.start().others(group.leader()).get(0);
+            WebUser user = new WebUser(browser);
+            browser.go("http://" + follower.http().getHostString() + ":"
+                    + follower.http().getPort() + "/");
+
+            user.sees(".card.replica.ok");
+            user.choose(servers.replicas().get(0).key(), "restart-replica");
+            user.runPlan();
+            user.sees(".progress .ok", servers.replicas().get(0).key().toString());
+            user.closeDialog();
+
+            user.click("a[href='#/nodes']");
+            user.sees(".nodes h2", "dc0", "dc1", "dc2");
+            servers.primary().kill();
+            user.eventually(() -> assertThat(browser.texts("table[aria-label=votes] .failing"))
+                    .hasSize(3));
+            user.inspect("nodes");
+
+            user.click(".nodes section:nth-child(" + (follower.number() + 1) + ") [data-command=transfer]");
+            user.save();
+            user.eventually(() -> assertThat(follower.saysItLeads()).isTrue());
+        }
+    }
+
+    private static NodeOptions options(SandboxTopology servers) {
+        return NodeOptions.classes()
+                .with("MySQLTopologyUser", NodeFile.text("quorate"))
+                .with("MySQLTopologyPassword", NodeFile.text("quorate"))
+                .with("MySQLHostnameResolveMethod", NodeFile.text("none"))
+                .with("FailureAgreement", NodeFile.text("quorum"))
+                .with("RaftElectionTimeoutMillis", "5000")
+                .with(
+                        "DiscoverySeeds",
+                        NodeFile.list(List.of(servers.primary().key().toString())));
+    }
+}

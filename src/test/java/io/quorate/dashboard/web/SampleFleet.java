@@ -1,0 +1,80 @@
+package io.quorate.dashboard.web;
+
+import io.quorate.model.Instance;
+import io.quorate.model.Observation;
+import io.quorate.model.Place;
+import io.quorate.model.ReplicationLag;
+import io.quorate.model.Topology;
+import io.quorate.readmodel.SampleServers;
+import java.util.List;
+import java.util.stream.IntStream;
+
+/** A node whose view has 1,000 servers: one primary with 200 replicas, and 80 small clusters. */
+public final class SampleFleet implements AutoCloseable {
+
+    private static final List<String> DATA_CENTERS = List.of("ams", "fra", "lon");
+
+    private final PageNode node = new PageNode();
+
+    public SampleFleet() {
+        node.readModel.publish(wideCluster());
+        IntStream.range(0, 80).forEach(i -> node.readModel.publish(cluster("shard" + i, i == 0 ? 8 : 9)));
+    }
+
+    public String address() {
+        return node.address();
+    }
+
+    static Topology wideCluster() {
+        return cluster("orders", 200);
+    }
+
+    private static Topology cluster(String alias, int replicas) {
+        return SampleServers.topology(
+                alias + "-0:3306",
+                IntStream.rangeClosed(0, replicas)
+                        .mapToObj(i -> SampleServers.seen(in(DATA_CENTERS.get(i % 3), server(alias, i))))
+                        .toArray(Observation[]::new));
+    }
+
+    private static Instance server(String alias, int number) {
+        String name = alias + "-" + number;
+        String primary = alias + "-0";
+        return switch (name) {
+            case "orders-7" -> SampleServers.brokenReplica(name, primary);
+            case "orders-42" -> SampleServers.replica(name, primary).withLag(ReplicationLag.ofSeconds(95));
+            default -> number == 0 ? SampleServers.primary(name, alias) : SampleServers.replica(name, primary);
+        };
+    }
+
+    private static Instance in(String dataCenter, Instance s) {
+        return new Instance(
+                s.key(),
+                s.alias(),
+                s.serverId(),
+                s.serverUuid(),
+                s.version(),
+                s.uptime(),
+                s.isReadOnly(),
+                s.isSuperReadOnly(),
+                s.binaryLog(),
+                s.gtid(),
+                s.channels(),
+                s.lag(),
+                s.semiSync(),
+                s.group(),
+                s.replicas(),
+                new Place(dataCenter, "eu", "prod"),
+                s.promotionRule(),
+                s.clusterAlias(),
+                s.clusterDomain(),
+                s.usesPseudoGtid(),
+                s.replicationCredentialsAvailable(),
+                s.hindrances());
+    }
+
+    @Override
+    public void close() {
+        node.close();
+    }
+}

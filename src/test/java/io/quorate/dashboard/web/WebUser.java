@@ -1,0 +1,144 @@
+package io.quorate.dashboard.web;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.UncheckedIOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.Objects;
+import org.awaitility.core.ThrowingRunnable;
+import org.openqa.selenium.JavascriptException;
+
+/** The steps of a person who uses the web UI. Each step waits for the page. */
+public record WebUser(Browser browser) {
+
+    /** A directory for screenshots of each inspected page; none are taken by default. */
+    private static final String SCREENSHOTS = System.getProperty("quorate.screenshots", "");
+
+    private static final String VIOLATIONS = """
+            axe.run({resultTypes: ['violations']}).then(result => result.violations
+                .filter(v => ['serious', 'critical'].includes(v.impact))
+                .map(v => `${v.id}: ${v.nodes[0].html} ${v.nodes[0].failureSummary}`).join('; '))""";
+
+    public void eventually(ThrowingRunnable holds) {
+        await().atMost(Duration.ofSeconds(60))
+                .pollDelay(Duration.ZERO)
+                .pollInterval(Duration.ofMillis(100))
+                .ignoreException(JavascriptException.class)
+                .untilAsserted(holds);
+    }
+
+    public void sees(String selector, String... texts) {
+        eventually(() -> {
+            var found = browser.texts(selector);
+            assertThat(found)
+                    .as(() -> selector + " in: " + browser.text("body"))
+                    .isNotEmpty();
+            for (String text : texts) {
+                assertThat(String.join("\n", found)).contains(text);
+            }
+        });
+    }
+
+    public void seesNo(String selector) {
+        eventually(() -> assertThat(browser.texts(selector)).as(selector).isEmpty());
+    }
+
+    public void click(String selector) {
+        sees(selector);
+        eventually(() -> browser.click(selector));
+    }
+
+    void fill(String field, String text) {
+        String selector = "dialog [name=" + field + "]";
+        sees(selector);
+        browser.type(selector, text);
+    }
+
+    public void submit() {
+        click("dialog [type=submit]:enabled");
+    }
+
+    /** Submits a change that has no plan; the dialog closes on success. */
+    public void save() {
+        submit();
+        seesNo("dialog[open]");
+    }
+
+    void awaitPhase(String phase) {
+        sees("[data-phase=" + phase + "]");
+    }
+
+    public void runPlan() {
+        awaitPhase("review");
+        submit();
+        awaitPhase("done");
+    }
+
+    public void closeDialog() {
+        click("dialog [data-close]");
+        seesNo("dialog[open]");
+    }
+
+    public void choose(Object server, String command) {
+        click(card(server) + " [data-menu]");
+        click("dialog [data-command=" + command + "]");
+    }
+
+    static String card(Object server) {
+        return ".card[data-key='" + server + "']";
+    }
+
+    void drag(String from, String to) {
+        settle();
+        browser.drag(from, to);
+    }
+
+    private void settle() {
+        browser.resolved(
+                "new Promise(requestAnimationFrame).then(() => Promise.allSettled(document.getAnimations().map(a => a.finished)))");
+    }
+
+    /** Asserts that axe-core finds nothing serious and that nothing overflows, in both themes and widths. */
+    public void inspect(String name) {
+        seesNo(".loading");
+        try (InputStream axe = Objects.requireNonNull(WebUser.class.getResourceAsStream("/axe.min.js"))) {
+            if (browser.value("typeof axe").equals("undefined")) {
+                browser.run(new String(axe.readAllBytes(), StandardCharsets.UTF_8));
+            }
+            inspect(name + "-narrow", "dark", 390);
+            if (!SCREENSHOTS.isEmpty()) {
+                browser.resize(1440, 900);
+                save(name + "-dark");
+            }
+            inspect(name + "-light", "light", 1440);
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+    }
+
+    private void inspect(String name, String scheme, int width) throws IOException {
+        browser.resize(width, 900);
+        browser.preferColors(scheme);
+        save(name);
+        // A live update can redraw the page during a check.
+        eventually(() -> assertThat(browser.resolved(VIOLATIONS)).as(name).isEmpty());
+        assertThat(
+                        browser.value(
+                                "[...document.querySelectorAll('html, main, .dialog-body')].filter(e => e.scrollWidth > e.clientWidth)"))
+                .as("horizontal overflow of " + name)
+                .isEmpty();
+    }
+
+    private void save(String name) throws IOException {
+        if (!SCREENSHOTS.isEmpty()) {
+            settle();
+            Files.write(Files.createDirectories(Path.of(SCREENSHOTS)).resolve(name + ".png"), browser.screenshot());
+        }
+    }
+}

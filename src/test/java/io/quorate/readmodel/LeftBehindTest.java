@@ -1,0 +1,74 @@
+package io.quorate.readmodel;
+
+import static io.quorate.readmodel.SampleServers.NOW;
+import static io.quorate.readmodel.SampleServers.failed;
+import static io.quorate.readmodel.SampleServers.key;
+import static io.quorate.readmodel.SampleServers.primary;
+import static io.quorate.readmodel.SampleServers.seen;
+import static io.quorate.readmodel.SampleServers.topology;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.quorate.model.InstanceKey;
+import io.quorate.model.ServerStatus;
+import io.quorate.statemachine.Change;
+import io.quorate.statemachine.ClusterChange;
+import io.quorate.statemachine.RecoveryChange;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.TreeSet;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+
+/** db2 has replaced db1, and db3 could not be repointed. */
+class LeftBehindTest {
+
+    private final FakeLog log = new FakeLog();
+    private final LiveReadModel model = SampleServers.readModel(log);
+    private String recovery;
+
+    @BeforeEach
+    void failOver() {
+        apply(new RecoveryChange.MigrateServerStatuses(NOW));
+        recovery = new PastRecoveries(log).recovered("db1", "db2", "db3");
+        model.publish(topology("db1:3306", failed(primary("db1", ""))));
+        model.publish(topology("db2:3306", seen(primary("db2", "shop"))));
+        model.publish(topology("db3:3306", seen(primary("db3", ""))));
+    }
+
+    private void apply(Change change) {
+        log.propose(change).toCompletableFuture().join();
+    }
+
+    private Optional<InstanceKey> home(String root) {
+        return model.view().cluster(root + ":3306").orElseThrow().leftBehind().map(ServerStatus::primary);
+    }
+
+    @Test
+    void theFormerPrimaryAndTheLostReplicaBelongToTheNewPrimary() {
+        assertThat(home("db1")).contains(key("db2"));
+        assertThat(home("db3")).contains(key("db2"));
+        assertThat(home("db2")).isEmpty();
+    }
+
+    @Test
+    void aTopologyThatStillContainsTheNewPrimaryIsTheClusterItself() {
+        model.publish(SampleServers.shop());
+        assertThat(home("db1")).isEmpty();
+    }
+
+    @Test
+    void aServerWithItsOwnClusterIdIsSeparate() {
+        apply(new ClusterChange.Identify("db3:3306", "c-2", "reports", new TreeSet<>()));
+        assertThat(home("db3")).isEmpty();
+    }
+
+    @Test
+    void releasingTheFenceSeparatesTheServerAndNotifiesSubscribers() {
+        List<FleetEvent> events = new ArrayList<>();
+        model.subscribe(events::add);
+        apply(new RecoveryChange.SetServerStatus(recovery, key("db1"), ServerStatus.Event.RELEASED, NOW, "released"));
+        assertThat(home("db1")).isEmpty();
+        assertThat(events).contains(new FleetEvent.NotesChanged());
+    }
+}
