@@ -25,9 +25,8 @@ public final class ProcessKeys {
             .restart()
             .says("Additional path of the status check; `URLPrefix` is not added. `/api/status` stays" + " available.");
     public static final Key<String> WEB_MESSAGE =
-            AREA.text("WebMessage").notYet().says("Banner text for the web UI.");
+            AREA.text("WebMessage").says("Banner text for the web UI.");
     public static final Key<String> REMOVE_TEXT_FROM_HOSTNAME_DISPLAY = AREA.text("RemoveTextFromHostnameDisplay")
-            .notYet()
             .says("Text that the web UI omits from host names, such as a common domain.");
     public static final Key<List<String>> PROBLEM_IGNORE_HOSTNAME_FILTERS =
             AREA.hostPatterns("ProblemIgnoreHostnameFilters").says("Servers that are never listed as problems.");
