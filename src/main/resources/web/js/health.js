@@ -35,7 +35,12 @@ export function serverHealth(server) {
         return "unknown";
     }
     const link = server.replication;
-    if (server.problems.length > 0 || server.hasErrantGtids || (link !== null && !link.isReplicating)) {
+    if (
+        server.leftBehind ||
+        server.problems.length > 0 ||
+        server.hasErrantGtids ||
+        (link !== null && !link.isReplicating)
+    ) {
         return "warning";
     }
     return "ok";
