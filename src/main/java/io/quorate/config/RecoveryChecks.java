@@ -3,6 +3,7 @@ package io.quorate.config;
 import io.quorate.settings.ClassificationKeys;
 import io.quorate.settings.HookKeys;
 import io.quorate.settings.Key;
+import io.quorate.settings.RaftKeys;
 import io.quorate.settings.RecoveryKeys;
 import io.quorate.settings.TopologyKeys;
 import java.util.Arrays;
@@ -15,6 +16,7 @@ final class RecoveryChecks {
 
     static void check(Configuration c, Checks checks) {
         checkWants(c, checks);
+        checkIsolationFencing(c, checks);
         if (c.get(RecoveryKeys.FAIL_MASTER_PROMOTION_IF_SQL_THREAD_NOT_UP_TO_DATE)
                 && c.get(RecoveryKeys.DELAY_MASTER_PROMOTION_IF_SQL_THREAD_NOT_UP_TO_DATE)) {
             checks.refuse(
@@ -87,6 +89,22 @@ final class RecoveryChecks {
                     key + " has no effect without "
                             + Arrays.stream(sources).map(Key::name).collect(Collectors.joining(" or ")),
                     sources);
+        }
+    }
+
+    private static void checkIsolationFencing(Configuration c, Checks checks) {
+        boolean locatesServers =
+                !c.get(ClassificationKeys.DETECT_DATA_CENTER_QUERY).isEmpty()
+                        || !c.get(ClassificationKeys.DATA_CENTER_PATTERN).isEmpty();
+        boolean usesRaft =
+                c.get(RaftKeys.RAFT_ENABLED) || c.get(RaftKeys.LOG_MODE).equals("raft");
+        if (c.get(RecoveryKeys.FENCE_ISOLATED_PRIMARY)
+                && !(usesRaft && locatesServers && !c.get(RaftKeys.DATA_CENTER).isEmpty())) {
+            checks.refuse(
+                    RecoveryKeys.FENCE_ISOLATED_PRIMARY,
+                    "FenceIsolatedPrimary needs Raft and known data centers; set RaftEnabled, DataCenter, and"
+                            + " DataCenterPattern or DetectDataCenterQuery",
+                    RaftKeys.DATA_CENTER);
         }
     }
 }

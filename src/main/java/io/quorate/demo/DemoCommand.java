@@ -8,6 +8,7 @@ import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
+import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Spec;
 
 /** {@code quorate demo}. */
@@ -29,12 +30,24 @@ public final class DemoCommand implements Callable<Integer> {
             description = "Kill the leading node, with --failover at the same moment as the primary.")
     private boolean killLeader;
 
+    @Option(
+            names = "--isolate-dc",
+            description = "Cut off the primary's data center with a writer on each side, and end.")
+    private boolean isolateDataCenter;
+
     @Option(names = "--port", defaultValue = "0", description = "Where the page is; 3000 if that is free.")
     private int port;
 
     @Override
     public Integer call() throws IOException, InterruptedException {
         LogLevel.setUnlessWanted(Level.WARN);
+        if (isolateDataCenter) {
+            if (failover || killLeader || port != 0) {
+                throw new ParameterException(
+                        spec.commandLine(), "--isolate-dc cannot be combined with --failover, --kill-leader or --port");
+            }
+            return new IsolationDemo(spec.commandLine().getOut()).run();
+        }
         Demo demo = new Demo(spec.commandLine().getOut());
         TemporaryFolder folder = TemporaryFolder.create("quorate-demo", demo::end);
         demo.run(folder.path(), port, new Demo.Victims(failover, killLeader));

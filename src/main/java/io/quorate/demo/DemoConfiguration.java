@@ -4,6 +4,7 @@ import com.fasterxml.jackson.databind.ObjectMapper;
 import io.quorate.model.InstanceKey;
 import io.quorate.sandbox.ClientAddress;
 import io.quorate.sandbox.FreePort;
+import io.quorate.sandbox.SandboxHost;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;
@@ -27,7 +28,7 @@ final class DemoConfiguration {
      *
      * @param file its configuration
      */
-    record Place(int http, int raft, Path file) {}
+    record Place(SandboxHost host, int http, int raft, Path file) {}
 
     /**
      * Writes the files.
@@ -46,7 +47,34 @@ final class DemoConfiguration {
             Map<String, Object> values = values(own, http.get(i), raft.get(i), raft, seed);
             Files.writeString(
                     file, new ObjectMapper().writerWithDefaultPrettyPrinter().writeValueAsString(values));
-            places.add(new Place(http.get(i), raft.get(i), file));
+            places.add(new Place(SandboxHost.LOOPBACK, http.get(i), raft.get(i), file));
+        }
+        return places;
+    }
+
+    /** One node in each data center. Server number N is in data center {@code dcN}. */
+    static List<Place> writeForDataCenters(
+            Path folder, List<SandboxHost> hosts, InstanceKey seed, Map<String, ?> settings) throws IOException {
+        int raft = 10_008;
+        List<Place> places = new ArrayList<>();
+        for (SandboxHost host : hosts) {
+            String dataCenter = "dc" + (places.size() + 1);
+            Path own = Files.createDirectories(folder.resolve(dataCenter));
+            Map<String, Object> values = values(own, USUAL_PORT, raft, List.of(), seed);
+            values.remove("MySQLTopologyBindAddress");
+            values.put("ListenAddress", host.address() + ":" + USUAL_PORT);
+            values.put("RaftBind", host.address() + ":" + raft);
+            values.put(
+                    "RaftNodes",
+                    hosts.stream().map(peer -> peer.address() + ":" + raft).toList());
+            values.put("DataCenter", dataCenter);
+            values.put("DetectDataCenterQuery", "SELECT CONCAT('dc', @@server_id)");
+            values.put("DetectClusterAliasQuery", "SELECT 'shop'");
+            values.put("FenceIsolatedPrimary", true);
+            values.putAll(settings);
+            Path file = own.resolve("quorate.conf.json");
+            new ObjectMapper().writerWithDefaultPrettyPrinter().writeValue(file.toFile(), values);
+            places.add(new Place(host, USUAL_PORT, raft, file));
         }
         return places;
     }

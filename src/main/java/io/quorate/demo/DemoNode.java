@@ -64,7 +64,7 @@ final class DemoNode implements AutoCloseable {
         return new DemoNode(
                 name,
                 place,
-                new ProcessBuilder(command)
+                new ProcessBuilder(place.host().command(command))
                         .redirectErrorStream(true)
                         .redirectOutput(log)
                         .start());
@@ -84,11 +84,11 @@ final class DemoNode implements AutoCloseable {
 
     /** Its Raft address, which is its id. */
     String id() {
-        return "127.0.0.1:" + place.raft();
+        return place.host().address() + ":" + place.raft();
     }
 
     String page() {
-        return "http://127.0.0.1:" + place.http() + "/";
+        return "http://" + place.host().address() + ":" + place.http() + "/";
     }
 
     boolean isAlive() {

@@ -117,7 +117,9 @@ final class DataTemplate {
         int port = FreePort.take();
         ServerProcess server = ServerProcess.start(installation, scratch, options.preparing(port, statements));
         try {
-            boolean answers = Poll.until(STARTS_WITHIN, () -> !server.isAlive() || RootConnection.answers(port));
+            boolean answers = Poll.until(
+                    STARTS_WITHIN,
+                    () -> !server.isAlive() || RootConnection.answers(SandboxHost.LOOPBACK.address(), port));
             if (!answers || !server.isAlive()) {
                 throw new SandboxException(
                         installation.distribution() + " does not take its first accounts:\n" + server.logTail());

@@ -1,7 +1,6 @@
 package io.quorate.sandbox;
 
 import java.io.IOException;
-import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.Socket;
 import java.sql.Connection;
@@ -17,26 +16,26 @@ final class RootConnection {
 
     private RootConnection() {}
 
-    static Connection open(int port) throws SQLException {
-        return DriverManager.getConnection("jdbc:mysql://127.0.0.1:" + port + "/" + OPTIONS);
+    static Connection open(String host, int port) throws SQLException {
+        return DriverManager.getConnection("jdbc:mysql://" + host + ":" + port + "/" + OPTIONS);
     }
 
     /** Whether the server takes a connection; asks TCP first, which costs nothing while it starts. */
-    static boolean answers(int port) {
-        return listens(port) && greets(port);
+    static boolean answers(String host, int port) {
+        return listens(host, port) && greets(host, port);
     }
 
-    private static boolean listens(int port) {
+    private static boolean listens(String host, int port) {
         try (Socket socket = new Socket()) {
-            socket.connect(new InetSocketAddress(InetAddress.getLoopbackAddress(), port), 1000);
+            socket.connect(new InetSocketAddress(host, port), 1000);
             return true;
         } catch (IOException notYet) {
             return false;
         }
     }
 
-    private static boolean greets(int port) {
-        try (Connection connection = open(port)) {
+    private static boolean greets(String host, int port) {
+        try (Connection connection = open(host, port)) {
             return connection.isValid(5);
         } catch (SQLException notYet) {
             return false;

@@ -114,10 +114,15 @@ public final class Sandbox implements AutoCloseable {
 
     /** A running server. */
     public SandboxServer start(ServerSpec spec) {
-        return working(() -> launch(spec));
+        return start(spec, SandboxHost.LOOPBACK);
     }
 
-    private SandboxServer launch(ServerSpec spec) {
+    /** A running server on that host. */
+    public SandboxServer start(ServerSpec spec, SandboxHost host) {
+        return working(() -> launch(spec, host));
+    }
+
+    private SandboxServer launch(ServerSpec spec, SandboxHost host) {
         Installation installation = installation(spec.distribution());
         Path home = folder.resolve(Integer.toString(started.incrementAndGet()));
         try {
@@ -125,7 +130,7 @@ public final class Sandbox implements AutoCloseable {
         } catch (IOException e) {
             throw new SandboxException("Cannot create " + home + ": " + e.getMessage(), e);
         }
-        SandboxServer server = new SandboxServer(installation, spec, home);
+        SandboxServer server = new SandboxServer(installation, spec, home, host);
         servers.add(server);
         new DataTemplate(folders.cache(), folder, messages).copyTo(server.dataFolder(), installation);
         server.start();

@@ -23,13 +23,15 @@ public final class SandboxServer implements AutoCloseable {
     private final Installation installation;
     private final ServerSpec spec;
     private final Path folder;
+    private final SandboxHost host;
     private final int directPort;
     private final Optional<StallableLink> link;
     private volatile Optional<ServerProcess> process = Optional.empty();
     private boolean isPaused;
     private boolean isClosed;
 
-    SandboxServer(Installation installation, ServerSpec spec, Path folder) {
+    SandboxServer(Installation installation, ServerSpec spec, Path folder, SandboxHost host) {
+        this.host = host;
         this.installation = installation;
         this.spec = spec;
         this.folder = folder;
@@ -43,7 +45,8 @@ public final class SandboxServer implements AutoCloseable {
             throw new SandboxException(this + " runs already");
         }
         ServerProcess started = launch();
-        boolean answers = Poll.until(STARTS_WITHIN, () -> !started.isAlive() || RootConnection.answers(directPort));
+        boolean answers = Poll.until(
+                STARTS_WITHIN, () -> !started.isAlive() || RootConnection.answers(host.address(), directPort));
         if (!answers || !started.isAlive()) {
             String reason = started.isAlive() ? "does not answer within a minute" : "ended at once";
             throw new SandboxException(this + " " + reason + "; end of its log:\n" + started.logTail());
@@ -56,8 +59,8 @@ public final class SandboxServer implements AutoCloseable {
             throw new SandboxException(this + " is closed");
         }
         ServerOptions options = new ServerOptions(installation, folder);
-        ServerProcess started =
-                ServerProcess.start(installation, folder, options.replicating(directPort, port(), spec.options()));
+        ServerProcess started = ServerProcess.start(
+                host, installation, folder, options.replicating(directPort, port(), spec.options()));
         process = Optional.of(started);
         return started;
     }
@@ -104,7 +107,7 @@ public final class SandboxServer implements AutoCloseable {
 
     /** Opens a connection as root, past the link if there is one. The caller closes it. */
     public Connection connect() throws SQLException {
-        return RootConnection.open(directPort);
+        return RootConnection.open(host.address(), directPort);
     }
 
     /** Runs statements as root on one connection of their own. */
@@ -174,7 +177,7 @@ public final class SandboxServer implements AutoCloseable {
     }
 
     public InstanceKey key() {
-        return new InstanceKey("127.0.0.1", port());
+        return new InstanceKey(host.address(), port());
     }
 
     /** Process id of the server itself, not of a wrapper. */

@@ -27,10 +27,14 @@ final class ServerProcess {
 
     /** Starts it in the folder; both output streams are appended to {@code error.log} there. */
     static ServerProcess start(Installation installation, Path folder, List<String> options) {
+        return start(SandboxHost.LOOPBACK, installation, folder, options);
+    }
+
+    static ServerProcess start(SandboxHost host, Installation installation, Path folder, List<String> options) {
         Path log = folder.resolve("error.log");
         List<String> command = new ArrayList<>(installation.program());
         command.addAll(options);
-        ProcessBuilder builder = new ProcessBuilder(command)
+        ProcessBuilder builder = new ProcessBuilder(host.command(command))
                 .directory(folder.toFile())
                 .redirectErrorStream(true)
                 .redirectOutput(ProcessBuilder.Redirect.appendTo(log.toFile()));

@@ -73,6 +73,12 @@ public final class RecoveryKeys {
             .perCluster("reconnectStuckReplicas")
             .says("Restart the I/O thread of a running replica that receives nothing while its source"
                     + " writes (see `StuckReplicaSeconds`); otherwise it is only reported.");
+    public static final Key<Boolean> FENCE_ISOLATED_PRIMARY = AREA.flag("FenceIsolatedPrimary", false)
+            .from(Origin.QUORATE)
+            .perCluster("fenceIsolatedPrimary")
+            .says(
+                    "A node that loses both quorum and the replicas in other data centers sets its local primary read-only,"
+                            + " and a failover waits for that. Needs `DataCenter`.");
     public static final Key<Boolean> RECOVER_WRITABLE_REPLICAS = AREA.flag("RecoverWritableReplicas", false)
             .from(Origin.QUORATE)
             .perCluster("recoverWritableReplicas")

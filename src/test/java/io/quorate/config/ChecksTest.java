@@ -29,6 +29,7 @@ class ChecksTest {
             ProbeDataCenterFallback                    | {`ProbeDataCenterFallback`: {`east`: `west, east`}}
             ProbeDataCenterFallback                    | {`ProbeDataCenterFallback`: {`east`: ``}}
             FailureAgreementCodes                      | {`FailureAgreementCodes`: [`UnreachableMaster`]}
+            FenceIsolatedPrimary                       | {`FenceIsolatedPrimary`: true, `DataCenter`: `east`}
             RaftDataDir                                | {`RaftEnabled`: true}
             RaftBind                                   | {`RaftEnabled`: true, `RaftDataDir`: `/d`, `RaftBind`: ``}
             RaftBind                                   | {`RaftBind`: `a:b:70000`}

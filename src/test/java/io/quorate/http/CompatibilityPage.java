@@ -51,6 +51,8 @@ final class CompatibilityPage {
             | Path | Purpose |
             |---|---|
             | `rejoin/:host/:port[/:belowHost/:belowPort]` | [rejoins](../recovery/return-of-a-primary.md) a former primary |
+            | `primary-check/:clusterHint/:host/:port` | [health check](../recovery/proxies.md) for writes |
+            | `replica-check/:clusterHint/:host/:port/:seconds` | [health check](../recovery/proxies.md) for reads |
             | `release-fence/:host/:port` | releases a [fence](../recovery/fencing.md) |
             | `begin-cluster-downtime/:clusterHint/:owner/:reason[/:duration]`, `end-cluster-downtime/:clusterHint` | downtime of a whole cluster |
             | `get-candidate-replica/:host/:port` | the best promotion candidate |

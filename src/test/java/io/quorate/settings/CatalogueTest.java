@@ -86,6 +86,7 @@ class CatalogueTest {
                         "ReplacePrimaryRefusingClientsSeconds=0",
                         "StuckReplicaSeconds=90",
                         "ReconnectStuckReplicas=false",
+                        "FenceIsolatedPrimary=false",
                         "RecoverWritableReplicas=false",
                         "WriteProbeTimeoutSeconds=5",
                         "WriteProbeTable=quorate.write_probe",

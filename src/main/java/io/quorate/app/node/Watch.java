@@ -165,6 +165,9 @@ final class Watch {
                 context.getSystem(),
                 "Retry of pending replicas failed",
                 new PendingReplicas(surroundings)::retry);
+        keeper.seat()
+                .ifPresent(member ->
+                        IsolationSchedule.start(configuration, context.getSystem(), surroundings, readModel, member));
         TopologyRecording.start(configuration, context.getSystem(), log, readModel, clock);
 
         Reload asked = new Reload(live, audit, executor("quorate.operation-io"));

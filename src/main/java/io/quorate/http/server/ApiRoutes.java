@@ -30,6 +30,7 @@ import io.quorate.http.v1.topology.DowntimeRoutes;
 import io.quorate.http.v1.topology.InstanceRoutes;
 import io.quorate.http.v1.topology.NameRoutes;
 import io.quorate.http.v1.topology.PoolRoutes;
+import io.quorate.http.v1.topology.ProxyCheckRoutes;
 import io.quorate.http.v1.topology.PublicationRoutes;
 import io.quorate.http.v1.topology.TagRoutes;
 import io.quorate.http.v2.EndpointAdapter;
@@ -72,6 +73,7 @@ public final class ApiRoutes {
         new TokenRoutes(new AccessTokens(ports, settings), services.changes()).addTo(table);
         AgentRoutes.addTo(table);
         new AuditLogRoutes(ports, lookup).addTo(table);
+        new ProxyCheckRoutes(ports, lookup).addTo(table);
         new HealthRoutes(ports).addTo(table);
         new RaftRoutes(ports.seat()).addTo(table);
         ports.seat()

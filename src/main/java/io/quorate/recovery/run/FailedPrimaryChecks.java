@@ -14,6 +14,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.TimeUnit;
 
 /** What a {@link PrimaryReplacement} checks about the failed primary before another server takes writes. */
 final class FailedPrimaryChecks {
@@ -23,6 +24,7 @@ final class FailedPrimaryChecks {
     private final RecoveryContext place;
     private final Assignment assignment;
     private final InstanceKey failed;
+    private final long startedNanos = System.nanoTime();
     private boolean haveHooksRun;
 
     FailedPrimaryChecks(RecoveryContext place) {
@@ -100,6 +102,26 @@ final class FailedPrimaryChecks {
                                 .analysis())
                 .filter(now::isBefore)
                 .map(until -> Duration.between(now, until));
+    }
+
+    /** Completes once a node in the primary's data center has had time to fence it. */
+    CompletionStage<Boolean> awaitIsolationFence(Measurement frozen) {
+        long millis = IsolationWait.of(
+                        place.with()
+                                .policies()
+                                .of(assignment.failure().clusterName())
+                                .values(),
+                        assignment.topology(),
+                        failed,
+                        frozen.readings().keySet())
+                .minusNanos(System.nanoTime() - startedNanos)
+                .toMillis();
+        if (millis <= 0) {
+            return CompletableFuture.completedFuture(true);
+        }
+        place.record("the data center of " + failed + " may be isolated; waiting " + millis
+                + " ms for a node there to set it read-only (FenceIsolatedPrimary)");
+        return new CompletableFuture<Boolean>().completeOnTimeout(true, millis, TimeUnit.MILLISECONDS);
     }
 
     /** Runs the fencing hooks, once for however many candidates; the result is their veto. */

@@ -304,16 +304,21 @@ public final class PrimaryReplacement implements Repair {
 
     private CompletionStage<Repaired> fenceOldPrimary(Attempt attempt) {
         enter(ReplacementPhase.FENCE);
-        return oldPrimary.runFencingHooks(attempt.plan().successor()).thenCompose(veto -> {
-            if (veto.isPresent()) {
-                return exits.fencingVetoed(failure, veto.get(), attempt.freeze());
-            }
-            return oldPrimary
-                    .evidenceOfReturn(Optional.empty())
-                    .thenCompose(back -> back.isPresent()
-                            ? exits.primaryBackAfterFreeze(back.get(), attempt.freeze())
-                            : promote(attempt));
-        });
+        CompletionStage<Boolean> waited = living.hasObeyed()
+                ? CompletableFuture.completedFuture(true)
+                : oldPrimary.awaitIsolationFence(attempt.measurement());
+        return waited.thenCompose(
+                        over -> oldPrimary.runFencingHooks(attempt.plan().successor()))
+                .thenCompose(veto -> {
+                    if (veto.isPresent()) {
+                        return exits.fencingVetoed(failure, veto.get(), attempt.freeze());
+                    }
+                    return oldPrimary
+                            .evidenceOfReturn(Optional.empty())
+                            .thenCompose(back -> back.isPresent()
+                                    ? exits.primaryBackAfterFreeze(back.get(), attempt.freeze())
+                                    : promote(attempt));
+                });
     }
 
     // Promote

@@ -1,0 +1,161 @@
+package io.quorate.demo;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import io.quorate.model.InstanceKey;
+import io.quorate.sandbox.DataCenterNetwork;
+import io.quorate.sandbox.ReplicationLink;
+import io.quorate.sandbox.Sandbox;
+import io.quorate.sandbox.SandboxHost;
+import io.quorate.sandbox.SandboxServer;
+import io.quorate.sandbox.ServerDistribution;
+import io.quorate.sandbox.ServerSpec;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+
+/** Three data centers with one MySQL server and one node each. The cluster's alias is {@code shop}. */
+public final class DataCenters implements AutoCloseable {
+    private static final int SIZE = 3;
+
+    /** The writers go on for this long after the promotion, so that an unfenced primary shows. */
+    private static final Duration OBSERVED = Duration.ofSeconds(1);
+
+    private final DataCenterNetwork network = new DataCenterNetwork(SIZE);
+    private final DemoGroup nodes;
+    private final List<SandboxServer> servers = new ArrayList<>();
+
+    /**
+     * What the writers saw. Durations count from {@code began}.
+     *
+     * @param lastOldWrite when the isolated primary last acknowledged a row
+     * @param firstNewWrite when the first row was sent that the successor acknowledged
+     */
+    public record Isolation(Instant began, int successor, Duration lastOldWrite, Duration firstNewWrite) {
+        /** Negative if both sides acknowledged writes. */
+        public Duration gap() {
+            return firstNewWrite.minus(lastOldWrite);
+        }
+    }
+
+    /** @param java runs a node: a JVM with its options and class path */
+    public DataCenters(List<String> java) {
+        this.nodes = new DemoGroup(java);
+    }
+
+    /** Starts the servers, with the primary in data center 0, and the nodes. */
+    public void start(Sandbox sandbox, ServerDistribution distribution, Path folder, Map<String, ?> settings)
+            throws IOException, InterruptedException {
+        for (SandboxHost host : network.hosts()) {
+            servers.add(sandbox.start(
+                    ServerSpec.of(distribution)
+                            .with(
+                                    "bind-address=" + host.address(),
+                                    "report-host=" + host.address(),
+                                    "server-id=" + (servers.size() + 1),
+                                    "skip-name-resolve",
+                                    "read-only=ON"),
+                    host));
+        }
+        SandboxServer primary = servers.get(0);
+        primary.execute(
+                "SET GLOBAL read_only = OFF",
+                "CREATE DATABASE shop",
+                "CREATE TABLE shop.orders (id CHAR(36) PRIMARY KEY)",
+                "CREATE USER app",
+                "GRANT INSERT ON shop.* TO app");
+        servers.stream().skip(1).forEach(replica -> replica.replication().follow(primary, ReplicationLink.standard()));
+        nodes.start(DemoConfiguration.writeForDataCenters(folder, network.hosts(), primary.key(), settings));
+        nodes.awaitLeader();
+        awaitHealthy(0);
+    }
+
+    public DataCenterNetwork network() {
+        return network;
+    }
+
+    public List<SandboxServer> servers() {
+        return List.copyOf(servers);
+    }
+
+    /** A node's answer to a path below {@code /api/}; empty unless its status is 200. */
+    public Optional<JsonNode> ask(int center, String path) throws InterruptedException {
+        return nodes.nodes().get(center).get("api/" + path);
+    }
+
+    public void killNode(int center) {
+        nodes.nodes().get(center).kill();
+    }
+
+    /** The end of each node's log. */
+    public String logs() {
+        return nodes.nodes().stream()
+                .map(node -> node.name() + ":\n" + node.lastWords())
+                .collect(Collectors.joining("\n"));
+    }
+
+    /** Waits until every node has quorum and sees this primary with both replicas. */
+    public void awaitHealthy(int primary) throws InterruptedException {
+        for (DemoNode node : nodes.nodes()) {
+            for (int center = 0; center < SIZE; center++) {
+                InstanceKey key = servers.get(center).key();
+                String server = "shop/" + key.host() + "/" + key.port();
+                String check = center == primary ? "primary-check/" + server : "replica-check/" + server + "/10";
+                DemoGroup.await(
+                        node.name() + " did not pass " + check,
+                        () -> node.get("api/" + check)
+                                .filter(answer -> answer.path("hasQuorum").asBoolean()));
+            }
+        }
+    }
+
+    /** Cuts the primary's data center off with a writer in every data center, until another server accepts writes. */
+    public Isolation isolate(int primary) throws InterruptedException {
+        List<DemoWriter> writers =
+                servers.stream().map(server -> new DemoWriter(server.key())).toList();
+        try {
+            DemoGroup.await("the primary accepted no write", writers.get(primary)::firstAccepted);
+            Instant began = Instant.now();
+            network.isolate(primary);
+            int successor = DemoGroup.await(
+                    "no replica was promoted",
+                    () -> IntStream.range(0, SIZE)
+                            .filter(center -> center != primary
+                                    && writers.get(center).firstAccepted().isPresent())
+                            .boxed()
+                            .findFirst());
+            Thread.sleep(OBSERVED.toMillis());
+            return new Isolation(
+                    began,
+                    successor,
+                    Duration.between(began, writers.get(primary).lastAcknowledged()),
+                    Duration.between(
+                            began, writers.get(successor).firstAccepted().orElseThrow()));
+        } finally {
+            writers.forEach(DemoWriter::close);
+        }
+    }
+
+    /** Heals the network, and waits until the old primary's own node knows that it stays fenced. */
+    public void healAfterFailover(int old) throws InterruptedException {
+        network.heal();
+        DemoGroup.await(
+                "the old primary was not listed as fenced",
+                () -> ask(old, "v2/fences")
+                        .filter(fences -> fences.findValuesAsText("instance")
+                                .contains(servers.get(old).key().toString())));
+    }
+
+    /** The sandbox ends the servers. */
+    @Override
+    public void close() {
+        nodes.close();
+        network.close();
+    }
+}

@@ -1,0 +1,84 @@
+package io.quorate.demo;
+
+import io.quorate.app.process.TemporaryFolder;
+import io.quorate.sandbox.DataCenterNetwork;
+import io.quorate.sandbox.Sandbox;
+import io.quorate.sandbox.SandboxServer;
+import io.quorate.sandbox.ServerDistribution;
+import java.io.IOException;
+import java.io.PrintWriter;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+
+/** {@code demo --isolate-dc}. It runs in a user and network namespace of its own, and so needs no root. */
+final class IsolationDemo {
+    private static final String INSIDE = "quorate.demo.inside";
+
+    private final Console console;
+
+    IsolationDemo(PrintWriter out) {
+        this.console = new Console(out);
+    }
+
+    /** Returns the exit status. */
+    int run() throws IOException, InterruptedException {
+        try (Sandbox sandbox = Sandbox.open(console::say)) {
+            // Unpacking a server may need the real network, so it happens before entering the namespace.
+            ServerDistribution distribution = sandbox.firstAvailable(ServerDistribution.preferred());
+            if (!Boolean.getBoolean(INSIDE)) {
+                return runInNamespace();
+            }
+            try (DataCenters centers = new DataCenters(DemoNode.javaOfThisProcess())) {
+                TemporaryFolder folder = TemporaryFolder.create("quorate-demo", centers::close);
+                console.say("Starting three data centers, each with a node, " + distribution + " and a writer …");
+                centers.start(sandbox, distribution, folder.path(), Map.of());
+                show(centers);
+                return 0;
+            }
+        }
+    }
+
+    private static int runInNamespace() throws IOException, InterruptedException {
+        List<String> command = new ArrayList<>(List.of("unshare", "--net"));
+        if (!System.getProperty("user.name").equals("root")) {
+            command.add("--map-root-user");
+        }
+        DataCenterNetwork.whyUnavailable(command).ifPresent(why -> {
+            throw new DemoFailed("--isolate-dc cannot create network namespaces (" + why
+                    + "). Install util-linux and iproute2, and allow user namespaces or run as root");
+        });
+        command.addAll(List.of("sh", "-ec", "PATH=$PATH:/usr/sbin:/sbin; ip link set lo up; exec \"$@\"", "sh"));
+        command.addAll(DemoNode.javaOfThisProcess());
+        command.addAll(List.of(
+                "-D" + INSIDE + "=true",
+                "-Duser.name=root",
+                "-Duser.home=" + System.getProperty("user.home"),
+                "io.quorate.app.Main",
+                "demo",
+                "--isolate-dc"));
+        Process inside = new ProcessBuilder(command).inheritIO().start();
+        Runtime.getRuntime().addShutdownHook(new Thread(() -> {
+            inside.destroy();
+            inside.onExit().join();
+        }));
+        return inside.waitFor();
+    }
+
+    private void show(DataCenters centers) throws InterruptedException {
+        SandboxServer old = centers.servers().get(0);
+        console.say("Cutting off dc1 with the primary " + old.key() + "; its writer stays connected …");
+        DataCenters.Isolation seen = centers.isolate(0);
+        console.at(seen.lastOldWrite().toMillis(), "last write acknowledged in dc1");
+        centers.ask(seen.successor(), "v2/fleet").ifPresent(new DemoTimeline(console, seen.began())::tell);
+        console.at(seen.firstNewWrite().toMillis(), "first write accepted in dc" + (seen.successor() + 1));
+        if (seen.gap().isNegative()) {
+            throw new DemoFailed("both sides acknowledged writes\n" + centers.logs());
+        }
+        console.say("The node in dc1 set the primary read-only " + seen.gap().toMillis()
+                + " ms before its successor accepted a write.");
+        centers.healAfterFailover(0);
+        console.say("The network is healed, and " + old.key() + " stays fenced.");
+        console.say("Replication is asynchronous here: rows written between the cut and the fence exist only in dc1.");
+    }
+}

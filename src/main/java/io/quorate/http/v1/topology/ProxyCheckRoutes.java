@@ -1,0 +1,50 @@
+package io.quorate.http.v1.topology;
+
+import io.quorate.http.Answer;
+import io.quorate.http.ApiRequest;
+import io.quorate.http.BadRequest;
+import io.quorate.http.routing.EndpointTable;
+import io.quorate.http.v1.Lookup;
+import io.quorate.model.InstanceKey;
+import io.quorate.publishing.ProxyCheck;
+import io.quorate.service.port.Ports;
+import java.time.Duration;
+import java.util.Locale;
+import java.util.concurrent.CompletionStage;
+import java.util.function.BiFunction;
+
+/** Health checks for proxies: 200 if a server should get the traffic, 503 if not. */
+public record ProxyCheckRoutes(Ports ports, Lookup lookup) {
+
+    public void addTo(EndpointTable table) {
+        table.ask("primary-check/:clusterHint/:host/:port", request -> answer(request, ProxyCheck::primary));
+        table.ask("replica-check/:clusterHint/:host/:port/:seconds", request -> {
+            long seconds = request.asInteger(request.path("seconds"))
+                    .filter(value -> value >= 0)
+                    .orElseThrow(() -> new BadRequest("Invalid lag limit: expected whole seconds, 0 or more"));
+            return answer(request, (check, key) -> check.replica(key, Duration.ofSeconds(seconds)));
+        });
+    }
+
+    private CompletionStage<Answer> answer(
+            ApiRequest request, BiFunction<ProxyCheck, InstanceKey, ProxyCheck.Verdict> question) {
+        return lookup.key(request).thenApply(key -> {
+            boolean hasQuorum = ports.seat()
+                    .map(member -> member.group().status().healthy())
+                    .orElse(true);
+            ProxyCheck.Verdict verdict = question.apply(
+                    new ProxyCheck(
+                            lookup.cluster(request).topology(),
+                            ports.log().state().recoveries().servers(),
+                            hasQuorum,
+                            lookup.now()),
+                    key);
+            return Answer.withStatus(verdict == ProxyCheck.Verdict.OK ? 200 : 503, json -> {
+                json.writeStartObject();
+                json.writeStringField("verdict", verdict.name().toLowerCase(Locale.ROOT));
+                json.writeBooleanField("hasQuorum", hasQuorum);
+                json.writeEndObject();
+            });
+        });
+    }
+}

@@ -1,0 +1,120 @@
+package io.quorate.publishing;
+
+import io.quorate.model.Instance;
+import io.quorate.model.InstanceKey;
+import io.quorate.model.Member;
+import io.quorate.model.Topology;
+import io.quorate.statemachine.ServerStatuses;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.List;
+import java.util.Optional;
+
+/** Decides from the latest probes whether a proxy should send a cluster's traffic to a server. */
+public record ProxyCheck(Topology cluster, ServerStatuses statuses, boolean hasQuorum, Instant now) {
+
+    /** The lower-case names are part of the HTTP API. */
+    public enum Verdict {
+        OK,
+        NOT_IN_CLUSTER,
+        FENCED,
+        NOT_PRIMARY,
+        READ_ONLY,
+        UNREACHABLE,
+        NO_QUORUM,
+        NOT_REPLICATING,
+        LAGGING,
+        DOWNTIMED
+    }
+
+    /** A connected replica shows that the server is alive, and that no failover has stopped the I/O threads. */
+    public Verdict primary(InstanceKey key) {
+        Optional<Member> found = cluster.member(key);
+        if (found.isEmpty()) {
+            return Verdict.NOT_IN_CLUSTER;
+        }
+        if (statuses.isFenced(key)) {
+            return Verdict.FENCED;
+        }
+        if (cluster.heads().stream().limit(1).noneMatch(head -> head.key().equals(key))) {
+            return Verdict.NOT_PRIMARY;
+        }
+        Member server = found.get();
+        if (server.instance().map(Instance::isReadOnly).orElse(true)) {
+            return Verdict.READ_ONLY;
+        }
+        if (!server.isLastCheckValid()
+                && (!hasQuorum || cluster.replicasOf(key).stream().noneMatch(ProxyCheck::isConnected))) {
+            return Verdict.UNREACHABLE;
+        }
+        return hasQuorum || isStillFollowed(server) ? Verdict.OK : Verdict.NO_QUORUM;
+    }
+
+    /** A configured delay counts as lag, and so does the lag of each intermediate source. */
+    public Verdict replica(InstanceKey key, Duration maxLag) {
+        Optional<Member> found = cluster.member(key);
+        if (found.isEmpty()) {
+            return Verdict.NOT_IN_CLUSTER;
+        }
+        if (found.get().isSetAsideAt(now)) {
+            return Verdict.DOWNTIMED;
+        }
+        InstanceKey primary =
+                cluster.heads().stream().map(Member::key).findFirst().orElse(key);
+        Optional<Member> next = found.filter(member -> !key.equals(primary));
+        for (int hops = 0; next.isPresent() && hops < cluster.members().size(); hops++) {
+            Member server = next.get();
+            if (statuses.isFenced(server.key())) {
+                return Verdict.FENCED;
+            }
+            if (server.key().equals(primary)) {
+                return hasQuorum || isStillFollowed(server) ? Verdict.OK : Verdict.NO_QUORUM;
+            }
+            Verdict link = link(server, maxLag);
+            if (link != Verdict.OK) {
+                return link;
+            }
+            next = cluster.sourceOf(server.key());
+        }
+        return Verdict.NOT_REPLICATING;
+    }
+
+    private static Verdict link(Member replica, Duration maxLag) {
+        if (!replica.isLastCheckValid()) {
+            return Verdict.UNREACHABLE;
+        }
+        if (!replica.isReplicating()) {
+            return Verdict.NOT_REPLICATING;
+        }
+        boolean isDelayed = replica.instance()
+                .filter(server -> server.configuredDelay().compareTo(maxLag) > 0)
+                .isPresent();
+        return !isDelayed && replica.lag().fold(lag -> lag.compareTo(maxLag) <= 0, () -> false)
+                ? Verdict.OK
+                : Verdict.LAGGING;
+    }
+
+    /** Replicas beside the primary could be cut off with it, so they count only if there are no others, and only all together. */
+    private boolean isStillFollowed(Member primary) {
+        List<Member> replicas = cluster.members().stream()
+                .filter(member -> !member.key().equals(primary.key()))
+                .toList();
+        List<Member> remote = replicas.stream()
+                .filter(member ->
+                        !member.place().dataCenter().equals(primary.place().dataCenter()))
+                .toList();
+        return primary.isLastCheckValid()
+                && (remote.isEmpty()
+                        ? replicas.stream().allMatch(Member::isLastCheckValid)
+                                && replicas.stream().anyMatch(ProxyCheck::isConnected)
+                        : remote.stream().anyMatch(ProxyCheck::isConnected));
+    }
+
+    private static boolean isConnected(Member replica) {
+        return replica.isLastCheckValid()
+                && replica.instance()
+                        .flatMap(Instance::channel)
+                        .filter(channel -> channel.ioThread().isRunning())
+                        .isPresent();
+    }
+}

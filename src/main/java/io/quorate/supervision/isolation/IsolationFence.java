@@ -1,0 +1,30 @@
+package io.quorate.supervision.isolation;
+
+import io.quorate.model.Instance;
+
+/**
+ * The state of a primary that an isolated node set read-only. Its text is the value of the server's tag.
+ *
+ * @param logEnd where its binary log ended; any later write or restart makes the record obsolete
+ * @param hadSemiSync whether the source side was enabled; fencing disables it to end commits that wait
+ */
+record IsolationFence(String logEnd, boolean hadSemiSync) {
+    static final String TAG = "isolation-fence";
+
+    private static final String SEMI_SYNC = " semi-sync";
+
+    static IsolationFence parse(String text) {
+        boolean hadSemiSync = text.endsWith(SEMI_SYNC);
+        return new IsolationFence(
+                hadSemiSync ? text.substring(0, text.length() - SEMI_SYNC.length()) : text, hadSemiSync);
+    }
+
+    String text() {
+        return logEnd + (hadSemiSync ? SEMI_SYNC : "");
+    }
+
+    boolean stillHolds(Instance server) {
+        return server.isReadOnly()
+                && server.binaryLog().coordinates().toString().equals(logEnd);
+    }
+}

@@ -1,0 +1,210 @@
+package io.quorate.supervision.isolation;
+
+import io.quorate.model.BinlogCoordinates;
+import io.quorate.model.Instance;
+import io.quorate.model.InstanceKey;
+import io.quorate.model.Member;
+import io.quorate.model.Observation;
+import io.quorate.model.ProbeFailure;
+import io.quorate.model.Topology;
+import io.quorate.mysql.ReplicationStatus;
+import io.quorate.mysql.ServerGateway;
+import io.quorate.mysql.sql.ServerException;
+import io.quorate.operations.executor.ForcedReadOnly;
+import io.quorate.recovery.run.RecoveryServices;
+import io.quorate.settings.RecoveryKeys;
+import io.quorate.statemachine.NoteChange;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.Consumer;
+import java.util.function.Supplier;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Sets local primaries read-only while this node has no quorum and reaches none of their replicas in other data centers.
+ * It asks the servers itself, because regular probes are too slow and may be assigned to other nodes.
+ */
+public final class IsolationGuard {
+    public static final Duration EVERY = Duration.ofMillis(200);
+
+    private static final Logger LOG = LoggerFactory.getLogger(IsolationGuard.class);
+    private static final Duration REPLY_LIMIT = Duration.ofSeconds(1);
+    private static final int PINGS = 2;
+    private static final Duration BETWEEN_CHECKS = Duration.ofSeconds(1);
+    private static final Duration READ_ONLY_LIMIT = Duration.ofSeconds(5);
+
+    /** A replica that refused connections for this long while quorum held is down, not cut off. */
+    private static final Duration REFUSED_BEFORE = Duration.ofSeconds(3);
+
+    /** The same for a silent replica; longer, because links can fail one after another. */
+    private static final Duration SILENT_BEFORE = Duration.ofSeconds(30);
+
+    private final RecoveryServices services;
+    private final String dataCenter;
+    private final Supplier<List<Topology>> clusters;
+    private final Supplier<Optional<Duration>> quorumContact;
+    private final UnreportedFences unreported;
+    private final Map<String, Instant> nextCheck = new ConcurrentHashMap<>();
+    private final Set<InstanceKey> reporting = ConcurrentHashMap.newKeySet();
+
+    /** Servers whose fence is not confirmed yet, as they were before the first attempt. */
+    private final Map<InstanceKey, Instance> attempted = new ConcurrentHashMap<>();
+
+    private volatile Optional<Instant> lastQuorum = Optional.empty();
+
+    /**
+     * @param quorumContact the time since the leader was last heard; empty without quorum
+     * @param file keeps fences until they are committed
+     */
+    public IsolationGuard(
+            RecoveryServices services,
+            String dataCenter,
+            Supplier<List<Topology>> clusters,
+            Supplier<Optional<Duration>> quorumContact,
+            Path file) {
+        this.services = services;
+        this.dataCenter = dataCenter;
+        this.clusters = clusters;
+        this.quorumContact = quorumContact;
+        this.unreported = new UnreportedFences(file);
+    }
+
+    /** Does not block. A node that has not had quorum since its start cannot tell an isolation from its own start-up. */
+    public void tick() {
+        Instant now = services.clock().instant();
+        Optional<Duration> contact = quorumContact.get();
+        if (contact.isPresent()) {
+            lastQuorum = contact.map(now::minus);
+            unreported.all().forEach(this::report);
+            if (!nextCheck.containsValue(Instant.MAX)) {
+                // Otherwise a later isolation could claim a read_only that an operator has set since.
+                attempted.clear();
+            }
+            return;
+        }
+        nextCheck.values().removeIf(now::isAfter);
+        lastQuorum.ifPresent(since -> clusters.get().stream()
+                .filter(cluster -> !nextCheck.containsKey(cluster.name()))
+                .filter(cluster ->
+                        services.policies().of(cluster.name()).values().get(RecoveryKeys.FENCE_ISOLATED_PRIMARY))
+                .forEach(cluster -> check(cluster, since)));
+    }
+
+    private void check(Topology cluster, Instant quorumAt) {
+        // All local servers are checked: this node may not have seen the latest takeover.
+        List<Member> local = cluster.members().stream().filter(this::isLocal).toList();
+        List<Member> remote = cluster.members().stream()
+                .filter(member ->
+                        !isLocal(member) && !member.place().dataCenter().isEmpty())
+                .toList();
+        if (local.isEmpty() || remote.stream().allMatch(member -> wasDown(member.observation(), quorumAt))) {
+            return;
+        }
+        nextCheck.put(cluster.name(), Instant.MAX);
+        AtomicBoolean anyAnswers = new AtomicBoolean();
+        var unused = inParallel(remote, member -> anyAnswers.compareAndSet(false, answers(member.key())))
+                .thenCompose(pinged -> inParallel(anyAnswers.get() ? List.of() : local, this::fence))
+                .whenComplete((done, error) -> {
+                    nextCheck.put(cluster.name(), services.clock().instant().plus(BETWEEN_CHECKS));
+                    if (error != null) {
+                        LOG.error("Isolation check of {} failed", cluster.name(), error);
+                    }
+                });
+    }
+
+    private boolean isLocal(Member member) {
+        return member.place().dataCenter().equals(dataCenter);
+    }
+
+    private static boolean wasDown(Observation seen, Instant quorumAt) {
+        boolean isRefused = seen.failure()
+                .filter(failure -> failure.kind() == ProbeFailure.Kind.REFUSED)
+                .isPresent();
+        return seen.failingSince()
+                .filter(quorumAt.minus(isRefused ? REFUSED_BEFORE : SILENT_BEFORE)::isAfter)
+                .isPresent();
+    }
+
+    private CompletableFuture<Void> inParallel(List<Member> members, Consumer<Member> action) {
+        return CompletableFuture.allOf(members.stream()
+                .map(member -> CompletableFuture.runAsync(() -> action.accept(member), services.operationIo()))
+                .toArray(CompletableFuture[]::new));
+    }
+
+    /** An error from the server, such as a denied login, also proves that the network works. */
+    private boolean answers(InstanceKey key) {
+        for (int ping = 0; ping < PINGS; ping++) {
+            try (ServerGateway server = services.gateways().forLooking(key, REPLY_LIMIT)) {
+                server.ping(REPLY_LIMIT);
+                return true;
+            } catch (ServerException e) {
+                if (!e.failure().isUnreachable() && e.failure().kind() != ProbeFailure.Kind.UNKNOWN_HOST) {
+                    return true;
+                }
+            }
+        }
+        return false;
+    }
+
+    private void fence(Member member) {
+        InstanceKey key = member.key();
+        Instance known = member.instance().orElseThrow();
+        try (ServerGateway server = services.gateways().forLooking(key, READ_ONLY_LIMIT)) {
+            // A full probe could hang on the binary log while commits wait for semi-sync.
+            ReplicationStatus status = server.readStatus();
+            if (!status.isReadOnly()) {
+                boolean isPrimary = member.depth() == 0
+                        || member.isCoPrimary()
+                        || status.channels().isEmpty();
+                if (!isPrimary
+                        || known.group().isPresent()
+                        || known.isBinlogServer()
+                        || quorumContact.get().isPresent()) {
+                    return;
+                }
+                attempted.putIfAbsent(key, known);
+                ForcedReadOnly.close(
+                        server, services.gateways().forOperations(key), true, READ_ONLY_LIMIT, services.operationIo());
+                LOG.warn(
+                        "Set {} read-only: this node has no quorum and reaches no replica outside data center {}",
+                        key,
+                        dataCenter);
+            }
+            Instance before = attempted.get(key);
+            if (before != null) {
+                unreported.put(
+                        key,
+                        new IsolationFence(
+                                server.readLogEnd()
+                                        .orElse(BinlogCoordinates.NONE)
+                                        .toString(),
+                                before.semiSync().sourceEnabled()));
+                attempted.remove(key);
+            }
+        } catch (ServerException e) {
+            LOG.warn(
+                    "Data center {} is isolated, and {} may still accept writes; retrying: {}",
+                    dataCenter,
+                    key,
+                    e.getMessage());
+        }
+    }
+
+    private void report(InstanceKey key, IsolationFence fence) {
+        if (reporting.add(key)) {
+            var unused = services.log()
+                    .propose(new NoteChange.PutTag(key, IsolationFence.TAG, fence.text()))
+                    .thenRunAsync(() -> unreported.remove(key, fence), services.operationIo())
+                    .whenComplete((done, retriedByNextTick) -> reporting.remove(key));
+        }
+    }
+}

@@ -1,0 +1,72 @@
+package io.quorate.supervision.isolation;
+
+import io.quorate.model.InstanceKey;
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.OutputStream;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.Properties;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Fences that this node could not commit yet, kept in a properties file. Losing it only leaves a primary read-only. */
+final class UnreportedFences {
+    private static final Logger LOG = LoggerFactory.getLogger(UnreportedFences.class);
+
+    private final Path file;
+    private final Properties fences = new Properties();
+
+    UnreportedFences(Path file) {
+        this.file = file;
+        if (Files.exists(file)) {
+            try (InputStream in = Files.newInputStream(file)) {
+                fences.load(in);
+            } catch (IOException | IllegalArgumentException e) {
+                LOG.warn(
+                        "Failed to read {}; a primary fenced before the restart needs set-writeable: {}",
+                        file,
+                        e.toString());
+            }
+        }
+    }
+
+    /** Does not block. */
+    Map<InstanceKey, IsolationFence> all() {
+        Map<InstanceKey, IsolationFence> all = new HashMap<>();
+        fences.entrySet()
+                .forEach(entry -> InstanceKey.parse(entry.getKey().toString())
+                        .ifPresent(key -> all.put(
+                                key, IsolationFence.parse(entry.getValue().toString()))));
+        return all;
+    }
+
+    synchronized void put(InstanceKey server, IsolationFence fence) {
+        fences.setProperty(server.toString(), fence.text());
+        save();
+    }
+
+    synchronized void remove(InstanceKey server, IsolationFence fence) {
+        fences.remove(server.toString(), fence.text());
+        save();
+    }
+
+    private void save() {
+        Path next = file.resolveSibling(file.getFileName() + ".new");
+        try {
+            Files.createDirectories(file.toAbsolutePath().getParent());
+            try (OutputStream out = Files.newOutputStream(next)) {
+                fences.store(out, null);
+            }
+            Files.move(next, file, StandardCopyOption.ATOMIC_MOVE);
+        } catch (IOException e) {
+            LOG.warn(
+                    "Failed to write {}; after a restart of this node, a fenced primary needs set-writeable: {}",
+                    file,
+                    e.toString());
+        }
+    }
+}

@@ -1,0 +1,128 @@
+package io.quorate.bench;
+
+import io.quorate.app.process.TemporaryFolder;
+import io.quorate.cluster.NodeOptions;
+import io.quorate.demo.DataCenters;
+import io.quorate.sandbox.DataCenterNetwork;
+import io.quorate.sandbox.ReplicationLink;
+import io.quorate.sandbox.Sandbox;
+import io.quorate.sandbox.SandboxException;
+import io.quorate.sandbox.SandboxHost;
+import io.quorate.sandbox.SandboxServer;
+import io.quorate.sandbox.ServerDistribution;
+import java.io.IOException;
+import java.lang.management.ManagementFactory;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import org.awaitility.Awaitility;
+
+/** Isolates the primary's data center repeatedly: {@code [rounds] [on|off]}. Needs root, Python 3 and a TUN device. */
+public final class IsolationBench {
+    private static final Duration ROUND_TRIP = Duration.ofMillis(80);
+
+    private IsolationBench() {}
+
+    public static void main(String[] arguments) throws Exception {
+        int rounds = arguments.length > 0 ? Integer.parseInt(arguments[0]) : 20;
+        boolean isOn = arguments.length < 2 || !arguments[1].equals("off");
+        int overlaps;
+        try (Sandbox sandbox = Sandbox.open(message -> {});
+                DataCenters centers = new DataCenters(NodeOptions.java())) {
+            delay(centers.network());
+            try {
+                centers.start(
+                        sandbox,
+                        ServerDistribution.MYSQL_8_0,
+                        TemporaryFolder.create("quorate-isolation", centers::close)
+                                .path(),
+                        Map.of("FenceIsolatedPrimary", isOn));
+                printRoundTrip(centers);
+                overlaps = play(centers, rounds);
+            } catch (RuntimeException e) {
+                throw new IllegalStateException(centers.logs(), e);
+            }
+        }
+        System.out.printf(
+                "%d isolations, policy %s: both sides acknowledged writes in %d%n",
+                rounds, isOn ? "on" : "off", overlaps);
+        System.exit(overlaps == 0 ? 0 : 1);
+    }
+
+    private static int play(DataCenters centers, int rounds) throws InterruptedException {
+        int overlaps = 0;
+        int primary = 0;
+        System.out.println("round  isolated node  last old write (ms)  first new write (ms)  gap (ms)  load");
+        for (int round = 1; round <= rounds; round++) {
+            boolean leads = centers.ask(primary, "leader-check").isPresent();
+            DataCenters.Isolation seen = centers.isolate(primary);
+            System.out.printf(
+                    "%5d  %13s  %19d  %20d  %8d  %4.1f%n",
+                    round,
+                    leads ? "leader" : "follower",
+                    seen.lastOldWrite().toMillis(),
+                    seen.firstNewWrite().toMillis(),
+                    seen.gap().toMillis(),
+                    ManagementFactory.getOperatingSystemMXBean().getSystemLoadAverage());
+            overlaps += seen.gap().isNegative() ? 1 : 0;
+            if (round < rounds) {
+                restore(centers, primary, seen.successor());
+            }
+            primary = seen.successor();
+        }
+        return overlaps;
+    }
+
+    /** The rows that only the old primary has conflict with no later insert, so only their GTIDs are dropped. */
+    private static void restore(DataCenters centers, int old, int primary) throws InterruptedException {
+        centers.healAfterFailover(old);
+        SandboxServer source = centers.servers().get(primary);
+        SandboxServer returned = centers.servers().get(old);
+        Awaitility.await().atMost(Duration.ofMinutes(1)).until(returned::isSeenReadOnly);
+        Awaitility.await()
+                .atMost(Duration.ofMinutes(1))
+                .ignoreException(SandboxException.class)
+                .untilAsserted(() -> {
+                    // The leader's own fence disconnects clients at about this time.
+                    returned.execute(
+                            "RESET MASTER",
+                            "SET GLOBAL gtid_purged = '" + source.replication().position() + "'");
+                    returned.replication().follow(source, ReplicationLink.standard());
+                });
+        centers.awaitHealthy(primary);
+        Awaitility.await()
+                .atMost(Duration.ofMinutes(1))
+                .until(() -> centers.ask(primary, "ack-all-recoveries?comment=benchmark")
+                        .isPresent());
+    }
+
+    private static void delay(DataCenterNetwork network) {
+        network.onRouter("ip tuntap add slow mode tun; ip link set slow up; ip route add default dev slow table 100;"
+                + " for d in dc0 dc1 dc2; do ip rule add pref 100 iif $d table 100; done");
+        network.startOnRouter(List.of(
+                "python3",
+                Path.of(System.getProperty("quorate.home"), "src/test/resources/network/delay.py")
+                        .toString(),
+                "slow",
+                Long.toString(ROUND_TRIP.toMillis() / 2)));
+    }
+
+    private static void printRoundTrip(DataCenters centers) throws IOException, InterruptedException {
+        List<SandboxHost> hosts = centers.network().hosts();
+        new ProcessBuilder(hosts.get(0)
+                        .command(List.of(
+                                "curl",
+                                "-s",
+                                "--noproxy",
+                                "*",
+                                "-o",
+                                "/dev/null",
+                                "-w",
+                                "TCP handshake between data centers: %{time_connect} s\\n",
+                                hosts.get(1).address() + ":3000/api/lb-check")))
+                .inheritIO()
+                .start()
+                .waitFor();
+    }
+}

@@ -1,0 +1,45 @@
+package io.quorate.publishing;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.quorate.model.Topologies;
+import io.quorate.statemachine.ServerStatuses;
+import java.time.Duration;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+class ProxyCheckTest {
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', textBlock = """
+            a primary;+ b                                  | true  | a | OK             | NOT_REPLICATING
+            a primary;+ b                                  | true  | b | NOT_PRIMARY    | OK
+            a primary;+ b                                  | true  | x | NOT_IN_CLUSTER | NOT_IN_CLUSTER
+            a primary read-only;+ b                        | true  | a | READ_ONLY      | NOT_REPLICATING
+            a primary unreachable;+ b                      | true  | a | OK             | NOT_REPLICATING
+            a primary unreachable;+ b                      | false | a | UNREACHABLE    | NOT_REPLICATING
+            a primary refused;+ b io-error                 | true  | a | UNREACHABLE    | NOT_REPLICATING
+            a primary dc=e;+ b dc=w                        | false | a | OK             | NOT_REPLICATING
+            a primary dc=e;+ b dc=w stopped                | false | a | NO_QUORUM      | NOT_REPLICATING
+            a primary dc=e;+ b dc=e;+ c dc=w unreachable   | false | a | NO_QUORUM      | NOT_REPLICATING
+            a primary dc=e;+ b dc=e;+ c dc=w unreachable   | false | b | NOT_PRIMARY    | NO_QUORUM
+            a primary;+ b;+ c unreachable                  | false | a | NO_QUORUM      | NOT_REPLICATING
+            a primary;+ b lag=10s                          | true  | b | NOT_PRIMARY    | OK
+            a primary;+ b lag=11s                          | true  | b | NOT_PRIMARY    | LAGGING
+            a primary;+ b delay=1h                         | true  | b | NOT_PRIMARY    | LAGGING
+            a primary;+ b refused                          | true  | b | NOT_PRIMARY    | UNREACHABLE
+            a primary;+ b stopped;  + c                    | true  | c | NOT_PRIMARY    | NOT_REPLICATING
+            """)
+    void decides(
+            String drawing,
+            boolean hasQuorum,
+            String server,
+            ProxyCheck.Verdict asPrimary,
+            ProxyCheck.Verdict asReplica) {
+        ProxyCheck check = new ProxyCheck(
+                Topologies.parse(drawing.replace(';', '\n')), ServerStatuses.EMPTY, hasQuorum, Topologies.NOW);
+
+        assertThat(check.primary(Topologies.key(server))).isEqualTo(asPrimary);
+        assertThat(check.replica(Topologies.key(server), Duration.ofSeconds(10)))
+                .isEqualTo(asReplica);
+    }
+}

@@ -1,0 +1,41 @@
+package io.quorate.recovery.run;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.quorate.model.Topologies;
+import io.quorate.model.Topology;
+import io.quorate.settings.Key;
+import io.quorate.settings.RaftKeys;
+import io.quorate.settings.RecoveryKeys;
+import io.quorate.settings.Values;
+import java.util.Map;
+import java.util.Set;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+class IsolationWaitTest {
+    @ParameterizedTest
+    @CsvSource({
+        "false, 1000, dc=e, dc=w, 0",
+        "true, 1000, dc=e, dc=w, 7",
+        "true, 3000, dc=e, dc=w, 11",
+        "true, 1000, dc=e, dc=e, 0"
+    })
+    void waitsUnlessAReplicaBesideThePrimaryAnswers(
+            boolean isOn, int electionMillis, String primary, String replica, int seconds) {
+        Map<Key<?>, Object> given = Map.of(
+                RecoveryKeys.FENCE_ISOLATED_PRIMARY, isOn, RaftKeys.RAFT_ELECTION_TIMEOUT_MILLIS, electionMillis);
+        Values values = new Values() {
+            @Override
+            @SuppressWarnings("unchecked") // each value has its key's type
+            public <T> T get(Key<T> key) {
+                return (T) given.getOrDefault(key, Values.DEFAULTS.get(key));
+            }
+        };
+        Topology topology =
+                Topologies.parse("a primary " + primary + "\n+ b " + replica + "\n+ c unreachable " + primary);
+
+        assertThat(IsolationWait.of(values, topology, Topologies.key("a"), Set.of(Topologies.key("b"))))
+                .hasSeconds(seconds);
+    }
+}

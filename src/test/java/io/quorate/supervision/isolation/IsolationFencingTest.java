@@ -1,0 +1,225 @@
+package io.quorate.supervision.isolation;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.quorate.analysis.AnalysisSettings;
+import io.quorate.hooks.HookResult;
+import io.quorate.model.InstanceKey;
+import io.quorate.model.ProbeFailure;
+import io.quorate.model.Topologies;
+import io.quorate.model.Topology;
+import io.quorate.mysql.ReplicationThreads;
+import io.quorate.mysql.ServerGateway;
+import io.quorate.mysql.sql.ServerException;
+import io.quorate.operations.run.FakeServer;
+import io.quorate.operations.run.FakeServers;
+import io.quorate.policy.ClusterPolicy;
+import io.quorate.policy.Policies;
+import io.quorate.readmodel.PastRecoveries;
+import io.quorate.recovery.plan.RecoveryPolicy;
+import io.quorate.recovery.run.FakeLog;
+import io.quorate.recovery.run.RecoveryServices;
+import io.quorate.recovery.run.WorkInProgress;
+import io.quorate.settings.Key;
+import io.quorate.settings.RecoveryKeys;
+import io.quorate.settings.Values;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+/** The guard of a node in data center {@code east}, and the leader's release, on servers in memory. */
+class IsolationFencingTest {
+    private static final String CLUSTER =
+            "db1 primary dc=east semi-sync-active\n+ db2 dc=west\n+ db3 dc=north\n+ db4 dc=east";
+    private static final InstanceKey PRIMARY = Topologies.key("db1");
+
+    @TempDir
+    private Path folder;
+
+    private final FakeLog log = new FakeLog();
+    private Topology topology = Topologies.parse(CLUSTER);
+    private FakeServers servers = FakeServers.of(topology);
+    private Instant now = Topologies.NOW;
+    private boolean hasQuorum = true;
+    private boolean isOn = true;
+
+    @ParameterizedTest(name = "{0}")
+    @CsvSource({
+        "isolated, true, false, db2 db3, east, false",
+        "policy off, false, false, db2 db3, east, true",
+        "only nodes lost, true, false, db4, east, true",
+        "one remote replica answers, true, false, db2, east, true",
+        "only replicas lost, true, true, db2 db3, east, true",
+        "primary elsewhere, true, false, db2 db3 db4, west, true"
+    })
+    void fencesOnlyALocalPrimaryThatIsCutOff(
+            String name, boolean policy, boolean quorum, String lost, String dataCenter, boolean staysWritable) {
+        isOn = policy;
+        IsolationGuard guard = guard(dataCenter);
+        guard.tick();
+        hasQuorum = quorum;
+        Stream.of(lost.split(" ")).forEach(server -> servers.server(server).die());
+
+        guard.tick();
+
+        assertThat(primary().isWritable()).isEqualTo(staysWritable);
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "dc=east refused, true",
+        "dc=west refused failing=10s, true",
+        "dc=west unreachable failing=60s, true",
+        "dc=west unreachable failing=10s, false"
+    })
+    void replicasThatWereDownBeforeProveNoIsolation(String replica, boolean staysWritable) {
+        topology = Topologies.parse("db1 primary dc=east\n+ db2 " + replica);
+        servers = FakeServers.of(topology);
+        IsolationGuard guard = guard("east");
+        guard.tick();
+        hasQuorum = false;
+
+        guard.tick();
+
+        assertThat(primary().isWritable()).isEqualTo(staysWritable);
+    }
+
+    @Test
+    void aDeniedLoginProvesThatTheNetworkWorks() {
+        IsolationGuard guard = guard("east");
+        guard.tick();
+        hasQuorum = false;
+        List.of("db2", "db3").forEach(name -> servers.server(name).failOn("ping", ProbeFailure.Kind.ACCESS_DENIED));
+
+        guard.tick();
+
+        assertThat(primary().isWritable()).isTrue();
+    }
+
+    @Test
+    void aFailedFenceIsRetried() {
+        primary().failOn("setReadOnly", ProbeFailure.Kind.TIMEOUT);
+        IsolationGuard guard = isolate();
+        primary().mend("setReadOnly");
+        now = now.plusSeconds(2);
+
+        guard.tick();
+
+        assertThat(primary().isWritable()).isFalse();
+    }
+
+    @Test
+    void theLeaderRestoresSemiSyncAndWritesEvenAfterTheNodeRestarted() {
+        isolate();
+
+        healAndRestart();
+
+        assertThat(primary().calls())
+                .containsSubsequence("setReadOnly true", "setSemiSyncSource true", "setReadOnly false");
+        assertThat(log.state().notes().tags()).isEmpty();
+    }
+
+    @ParameterizedTest
+    @CsvSource({"failover", "promotion by SQL", "not the leader", "read-only before", "damaged file"})
+    void thePrimaryStaysReadOnly(String cause) throws Exception {
+        if (cause.equals("read-only before")) {
+            servers.forOperations(PRIMARY).setReadOnly(true, true);
+        }
+        isolate();
+        switch (cause) {
+            case "failover" -> new PastRecoveries(log).recovered("db1", "db2");
+            case "promotion by SQL" -> promoteBySql();
+            case "not the leader" -> log.loseLeadership();
+            case "damaged file" -> Files.writeString(file(), "db1\\:3306=\\uZZ");
+            default -> {}
+        }
+
+        healAndRestart();
+
+        assertThat(primary().isWritable()).isFalse();
+    }
+
+    @Test
+    void aRecordFromBeforeLaterWritesIsDropped() throws ServerException {
+        servers.forOperations(PRIMARY).setReadOnly(true, true);
+        new UnreportedFences(file()).put(PRIMARY, new IsolationFence("older.000001:4", false));
+
+        healAndRestart();
+
+        assertThat(primary().isWritable()).isFalse();
+        assertThat(log.state().notes().tags()).isEmpty();
+    }
+
+    private void promoteBySql() throws ServerException {
+        servers.server("db2").comeUp();
+        ServerGateway replica = servers.forOperations(Topologies.key("db2"));
+        replica.stopReplication("", ReplicationThreads.BOTH);
+        replica.resetReplication("");
+        replica.setReadOnly(false, false);
+    }
+
+    private IsolationGuard isolate() {
+        IsolationGuard guard = guard("east");
+        guard.tick();
+        hasQuorum = false;
+        List.of("db2", "db3").forEach(name -> servers.server(name).die());
+        guard.tick();
+        return guard;
+    }
+
+    private void healAndRestart() {
+        hasQuorum = true;
+        List.of("db2", "db3").forEach(name -> servers.server(name).comeUp());
+        guard("east").tick();
+        new IsolationRelease(services(), key -> Optional.of(topology)).tick();
+    }
+
+    private IsolationGuard guard(String dataCenter) {
+        return new IsolationGuard(
+                services(),
+                dataCenter,
+                () -> List.of(topology),
+                () -> Optional.of(Duration.ZERO).filter(age -> hasQuorum),
+                file());
+    }
+
+    private Path file() {
+        return folder.resolve("fences");
+    }
+
+    private FakeServer primary() {
+        return servers.server("db1");
+    }
+
+    private RecoveryServices services() {
+        Values values = new Values() {
+            @Override
+            @SuppressWarnings("unchecked") // the key is a flag
+            public <T> T get(Key<T> key) {
+                return key.equals(RecoveryKeys.FENCE_ISOLATED_PRIMARY)
+                        ? (T) Boolean.valueOf(isOn)
+                        : Values.DEFAULTS.get(key);
+            }
+        };
+        return new RecoveryServices(
+                "n1",
+                log,
+                servers,
+                (point, context, listener) -> HookResult.of(point, List.of()),
+                Policies.everywhere(
+                        new ClusterPolicy(RecoveryPolicy.DEFAULT, AnalysisSettings.DEFAULT, "", "", values)),
+                "",
+                Runnable::run,
+                Runnable::run,
+                new WorkInProgress(),
+                () -> now);
+    }
+}
