@@ -1,5 +1,6 @@
 package io.quorate.cli;
 
+import io.quorate.cli.output.TerminalText;
 import io.quorate.client.QuorateException;
 import java.util.Arrays;
 import java.util.List;

@@ -2,6 +2,9 @@ package io.quorate.cli;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
+import io.quorate.cli.output.Style;
+import io.quorate.cli.output.TerminalText;
+import io.quorate.cli.output.TopologyTree;
 import io.quorate.client.Answer;
 import io.quorate.client.ApiPath;
 import io.quorate.client.Call;
@@ -37,7 +40,22 @@ final class Runner {
         this.table = table;
         this.values = values;
         this.isCompatible = isCompatible;
-        this.style = Style.of(values, terminal);
+        this.style = style(values, terminal);
+    }
+
+    /** By {@code --color}, else by {@code NO_COLOR} and whether a person looks. */
+    private static Style style(Values values, Terminal terminal) {
+        return switch (values.get(Option.COLOR).orElse("auto")) {
+            case "always" -> new Style(true);
+            case "never" -> new Style(false);
+            case "auto" ->
+                new Style(terminal.isInteractive()
+                        && values.environment().get("NO_COLOR").isEmpty()
+                        && !values.environment().get("TERM").orElse("").equals("dumb"));
+            default ->
+                throw new UsageError(
+                        "--color " + values.get(Option.COLOR).orElse("") + ": expected " + Option.COLOR.value());
+        };
     }
 
     /** 0, or 1 when a node refused or a cluster would not be recovered; other failures are thrown. */

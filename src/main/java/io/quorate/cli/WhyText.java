@@ -1,7 +1,9 @@
 package io.quorate.cli;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import io.quorate.cli.Style.Tone;
+import io.quorate.cli.output.Paragraph;
+import io.quorate.cli.output.Style;
+import io.quorate.cli.output.Style.Tone;
 import java.util.ArrayList;
 import java.util.List;
 

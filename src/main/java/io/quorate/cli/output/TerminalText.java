@@ -1,4 +1,4 @@
-package io.quorate.cli;
+package io.quorate.cli.output;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ArrayNode;
@@ -9,7 +9,7 @@ import java.util.Set;
 import java.util.regex.Pattern;
 
 /** Escapes text from a node before the client adds its own colours and line breaks. The escapes are valid in JSON. */
-final class TerminalText {
+public final class TerminalText {
 
     private static final Pattern CONTROL =
             Pattern.compile("[\\p{Cc}\\p{Zl}\\p{Zp}\\x{202a}-\\x{202e}\\x{2066}-\\x{2069}&&[^\\n\\t]]");
@@ -17,18 +17,18 @@ final class TerminalText {
     private TerminalText() {}
 
     /** Keeps line breaks and tabs. */
-    static String block(String text) {
+    public static String block(String text) {
         return CONTROL.matcher(text)
                 .replaceAll(found ->
                         "\\\\u" + HexFormat.of().toHexDigits(found.group().charAt(0)));
     }
 
-    static String line(String text) {
+    public static String line(String text) {
         return block(text).replace("\n", "\\n").replace("\t", "\\t");
     }
 
     /** A copy in which every string and field name is one {@link #line}, except fields that the caller splits into lines. */
-    static JsonNode fields(JsonNode node, Set<String> multiLine) {
+    public static JsonNode fields(JsonNode node, Set<String> multiLine) {
         if (node.isObject()) {
             ObjectNode copy = JsonNodeFactory.instance.objectNode();
             node.fieldNames()

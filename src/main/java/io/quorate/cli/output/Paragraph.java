@@ -1,10 +1,10 @@
-package io.quorate.cli;
+package io.quorate.cli.output;
 
 import java.util.ArrayList;
 import java.util.List;
 
 /** Text that fits the narrowest terminal in use. */
-final class Paragraph {
+public final class Paragraph {
 
     private static final int WIDTH = 80;
 
@@ -15,7 +15,7 @@ final class Paragraph {
      *
      * @param head stands before the first line; the others are indented by as much
      */
-    static List<String> lines(String head, String text) {
+    public static List<String> lines(String head, String text) {
         List<String> lines = new ArrayList<>();
         StringBuilder line = new StringBuilder(head);
         boolean isFresh = true;

@@ -1,6 +1,6 @@
-package io.quorate.cli;
+package io.quorate.cli.output;
 
-import io.quorate.cli.Style.Tone;
+import io.quorate.cli.output.Style.Tone;
 import io.quorate.client.ClusterTree;
 import io.quorate.client.ClusterTree.Member;
 import java.util.ArrayList;
@@ -13,7 +13,7 @@ import java.util.Set;
  * A cluster as a tree: each server below its source, with lag, version, what is wrong with its GTIDs, downtime, and the
  * first line of an error; below it what is diagnosed.
  */
-final class TopologyTree {
+public final class TopologyTree {
 
     /** More than this is worth a look. */
     private static final long MUCH_LAG_SECONDS = 10;
@@ -24,13 +24,13 @@ final class TopologyTree {
     private final Style style;
     private final boolean isUnicode;
 
-    TopologyTree(ClusterTree cluster, Style style, boolean isUnicode) {
+    public TopologyTree(ClusterTree cluster, Style style, boolean isUnicode) {
         this.cluster = cluster;
         this.style = style;
         this.isUnicode = isUnicode;
     }
 
-    List<String> lines() {
+    public List<String> lines() {
         List<String> lines = new ArrayList<>();
         String alias =
                 cluster.alias().isEmpty() || cluster.alias().equals(cluster.name()) ? "" : " (" + cluster.name() + ")";
