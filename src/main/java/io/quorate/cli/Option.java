@@ -33,6 +33,7 @@ enum Option {
     SHELL("bash|zsh", "shell to generate completion for"),
     OUTPUT("text|table|json", "default: table on a terminal, otherwise text"),
     WATCH("[SECONDS]", "repeats the command; default: every 2 s"),
+    ONCE("", "top prints one plain frame and exits"),
     COLOR("auto|always|never", "default: auto, which respects NO_COLOR"),
     DRY_RUN("", "shows the plan without running it"),
     CLONE("", "deletes all data on the server and clones its successor"),

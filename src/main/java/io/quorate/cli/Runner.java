@@ -5,6 +5,7 @@ import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import io.quorate.cli.output.Style;
 import io.quorate.cli.output.TerminalText;
 import io.quorate.cli.output.TopologyTree;
+import io.quorate.cli.top.Top;
 import io.quorate.client.Answer;
 import io.quorate.client.ApiPath;
 import io.quorate.client.Call;
@@ -13,6 +14,7 @@ import io.quorate.client.ClusterTree;
 import io.quorate.client.JsonTree;
 import io.quorate.client.QuorateClient;
 import io.quorate.client.QuorateException;
+import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -70,6 +72,7 @@ final class Runner {
                         values.environment().program())));
             case "which-api" ->
                 print(List.of(QuorateClient.await(client().endpoint()).toString()));
+            case "top" -> top();
             default -> values.has(Option.WATCH) ? watch(command) : once(command);
         };
     }
@@ -78,6 +81,29 @@ final class Runner {
     private void requireKnownOutput() {
         if (!List.of("", "text", "table", "json").contains(output())) {
             throw new UsageError("--output " + output() + ": expected " + Option.OUTPUT.value());
+        }
+    }
+
+    private int top() {
+        if (output().equals("json")) {
+            throw new UsageError(
+                    "top has no JSON output; use: " + values.environment().program() + " api v2/fleet");
+        }
+        Duration interval = interval("1");
+        Top top = new Top(Settings.of(values), terminal.isUnicode());
+        Optional<String> cluster = values.namedCluster();
+        if (cluster.isPresent() && !top.open(cluster.get())) {
+            throw new NoAnswer(
+                    "No cluster has the alias, ID or member '" + cluster.get() + "'; top without a name lists all");
+        }
+        if (values.has(Option.ONCE) || !terminal.isFullScreenCapable()) {
+            return print(top.plainFrame());
+        }
+        try {
+            top.run(style, interval);
+            return 0;
+        } catch (IOException e) {
+            throw new NoAnswer("Cannot control the terminal (" + e.getMessage() + "); use top --once");
         }
     }
 
@@ -152,7 +178,7 @@ final class Runner {
         if (command.kind() != Command.Kind.READ || !values.changes().isEmpty()) {
             throw new UsageError("--watch: " + command.name() + " is not only a question");
         }
-        Duration interval = interval();
+        Duration interval = interval("2");
         QuorateClient client = client();
         do {
             List<String> lines = new ArrayList<>();
@@ -174,8 +200,8 @@ final class Runner {
         return 0;
     }
 
-    private Duration interval() {
-        String text = values.get(Option.WATCH).orElse("2");
+    private Duration interval(String defaultSeconds) {
+        String text = values.get(Option.WATCH).orElse(defaultSeconds);
         try {
             return Duration.ofMillis(Math.max(100, (long) (Double.parseDouble(text) * 1_000)));
         } catch (NumberFormatException e) {

@@ -36,6 +36,13 @@ final class SystemTerminal implements Terminal {
     }
 
     @Override
+    public boolean isFullScreenCapable() {
+        return isInteractive()
+                && Boolean.getBoolean("quorate.client.keyboard")
+                && !"dumb".equals(System.getenv("TERM"));
+    }
+
+    @Override
     public boolean isUnicode() {
         return Boolean.getBoolean("quorate.client.unicode");
     }

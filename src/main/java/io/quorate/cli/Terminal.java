@@ -13,6 +13,11 @@ interface Terminal {
     /** Whether a person looks at {@link #out}. */
     boolean isInteractive();
 
+    /** Whether it also has a keyboard and can position the cursor. */
+    default boolean isFullScreenCapable() {
+        return false;
+    }
+
     /** Whether it can show more than ASCII. */
     boolean isUnicode();
 

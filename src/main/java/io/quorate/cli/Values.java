@@ -120,6 +120,12 @@ final class Values implements PathTemplate.Values {
         return List.of(text.substring(0, colon), text.substring(colon + 1));
     }
 
+    /** The cluster on the command line, without the environment's default. */
+    Optional<String> namedCluster() {
+        return cluster.or(() -> get(Option.ALIAS))
+                .or(() -> get(Option.INSTANCE).map(text -> key(text).toString()));
+    }
+
     private Optional<String> cluster() {
         return cluster.or(() -> get(Option.ALIAS)).or(this::instanceText);
     }

@@ -16,11 +16,15 @@ public final class Paragraph {
      * @param head stands before the first line; the others are indented by as much
      */
     public static List<String> lines(String head, String text) {
+        return lines(head, text, WIDTH);
+    }
+
+    public static List<String> lines(String head, String text, int width) {
         List<String> lines = new ArrayList<>();
         StringBuilder line = new StringBuilder(head);
         boolean isFresh = true;
         for (String word : text.strip().split("\\s+")) {
-            if (!isFresh && line.length() + 1 + word.length() > WIDTH) {
+            if (!isFresh && line.length() + 1 + word.length() > width) {
                 lines.add(line.toString());
                 line = new StringBuilder(" ".repeat(head.length()));
                 isFresh = true;

@@ -1,5 +1,10 @@
 package io.quorate.cli.output;
 
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.Stream;
+
 /** Colours, or none. Codes are those of every terminal since the VT100 (ECMA-48, SGR). */
 public final class Style {
 
@@ -22,6 +27,24 @@ public final class Style {
 
     public Style(boolean isColored) {
         this.isColored = isColored;
+    }
+
+    /** A piece of a line in one tone. */
+    public record Span(String text, Optional<Tone> tone) {}
+
+    /** The inverse of {@link #paint}, for a line whose text was escaped by {@link TerminalText} before it was painted. */
+    public static List<Span> spans(String line) {
+        String[] parts = line.split("\u001b\\[", -1);
+        List<Span> spans = new ArrayList<>(List.of(new Span(parts[0], Optional.empty())));
+        for (int i = 1; i < parts.length; i++) {
+            String[] codeAndText = parts[i].split("m", 2);
+            spans.add(new Span(
+                    codeAndText[1],
+                    Stream.of(Tone.values())
+                            .filter(tone -> tone.code.equals(codeAndText[0]))
+                            .findFirst()));
+        }
+        return spans;
     }
 
     public String paint(String text, Tone tone) {

@@ -1,0 +1,61 @@
+package io.quorate.cli.top;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import io.quorate.client.ClusterTree;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Locale;
+import java.util.Optional;
+import java.util.function.Function;
+import java.util.stream.Stream;
+
+/**
+ * One cluster with its readiness and its latest recovery.
+ *
+ * @param id empty until the cluster has a permanent ID
+ * @param readiness the API's summary; a missing node if unknown
+ * @param recovery the running recovery, or else the latest of those that the fleet document lists
+ * @param leftBehind former primaries and lost replicas, which the API lists as clusters of their own
+ */
+record ClusterRow(
+        String id, ClusterTree tree, JsonNode readiness, Optional<JsonNode> recovery, List<JsonNode> leftBehind) {
+
+    private static final List<String> HEALTH = List.of("failing", "degraded", "healthy");
+    private static final List<String> READINESS = List.of("not_ready", "undecided", "ready", "left_alone");
+
+    static final Comparator<ClusterRow> WORST_FIRST = Comparator.comparing((ClusterRow row) -> !row.isRecovering())
+            .thenComparingInt(row -> HEALTH.indexOf(row.tree().health()))
+            .thenComparingInt(row -> READINESS.indexOf(row.readinessState()))
+            .thenComparing(row -> row.tree().alias());
+
+    boolean isRecovering() {
+        return recovery.filter(latest -> !latest.hasNonNull("endedAt")).isPresent();
+    }
+
+    String readinessState() {
+        return readiness.path("state").asText("unknown");
+    }
+
+    /** The name changes with the primary, and an operator can change the alias. */
+    boolean isSameCluster(ClusterRow other) {
+        return (id.isEmpty() || other.id.isEmpty()) ? tree.alias().equals(other.tree.alias()) : id.equals(other.id);
+    }
+
+    boolean isNamed(String name) {
+        return name.equals(tree.alias())
+                || name.equals(id)
+                || tree.members().stream().anyMatch(member -> member.key().equals(name));
+    }
+
+    boolean matches(String search) {
+        String wanted = search.toLowerCase(Locale.ROOT);
+        return Stream.of(
+                        Stream.of(tree.alias(), tree.health(), readinessState().replace('_', ' ')),
+                        leftBehind.stream().map(rest -> rest.path("name").asText()),
+                        tree.findings().stream().map(ClusterTree.Finding::code),
+                        tree.members().stream()
+                                .flatMap(member -> Stream.of(member.key(), member.alias(), member.dataCenter())))
+                .flatMap(Function.identity())
+                .anyMatch(text -> text.toLowerCase(Locale.ROOT).contains(wanted));
+    }
+}

@@ -1,0 +1,85 @@
+package io.quorate.cli.top;
+
+import com.googlecode.lanterna.SGR;
+import com.googlecode.lanterna.TerminalSize;
+import com.googlecode.lanterna.TextColor;
+import com.googlecode.lanterna.graphics.TextGraphics;
+import com.googlecode.lanterna.input.KeyStroke;
+import com.googlecode.lanterna.screen.TerminalScreen;
+import com.googlecode.lanterna.terminal.ansi.UnixLikeTerminal.CtrlCBehaviour;
+import com.googlecode.lanterna.terminal.ansi.UnixTerminal;
+import io.quorate.cli.output.Style;
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.util.Optional;
+
+/** The terminal in full-screen mode. Closing it, or a signal that ends the JVM, restores the terminal. */
+final class Display implements AutoCloseable {
+
+    private final TerminalScreen screen;
+
+    Display() throws IOException {
+        screen = new TerminalScreen(
+                new UnixTerminal(System.in, System.out, StandardCharsets.UTF_8, CtrlCBehaviour.TRAP));
+        screen.startScreen();
+        screen.setCursorPosition(null);
+    }
+
+    /** Does not block. */
+    Optional<KeyStroke> key() throws IOException {
+        return Optional.ofNullable(screen.pollInput());
+    }
+
+    boolean wasResized() {
+        return screen.doResizeIfNecessary() != null;
+    }
+
+    TerminalSize size() {
+        return screen.getTerminalSize();
+    }
+
+    void draw(Frame frame) throws IOException {
+        screen.newTextGraphics().fill(' ');
+        int row = 0;
+        for (String line : frame.header()) {
+            drawLine(line, 0, row++, false);
+        }
+        for (int i = 0; i < frame.body().size(); i++) {
+            drawLine(frame.body().get(i), -frame.left(), row++, frame.cursor().equals(Optional.of(i)));
+        }
+        drawLine(frame.footer(), 0, Math.max(row, size().getRows() - 1), false);
+        screen.refresh();
+    }
+
+    private void drawLine(String line, int firstColumn, int row, boolean isSelected) {
+        int column = firstColumn;
+        for (Style.Span span : Style.spans(isSelected ? line + " ".repeat(size().getColumns()) : line)) {
+            TextGraphics graphics = screen.newTextGraphics();
+            span.tone().ifPresent(tone -> apply(tone, graphics));
+            if (isSelected) {
+                graphics.enableModifiers(SGR.REVERSE);
+            }
+            graphics.putString(column, row, span.text());
+            column += Columns.width(span.text());
+        }
+    }
+
+    private static void apply(Style.Tone tone, TextGraphics graphics) {
+        graphics.setForegroundColor(
+                switch (tone) {
+                    case GOOD -> TextColor.ANSI.GREEN;
+                    case WARNING -> TextColor.ANSI.YELLOW;
+                    case BAD -> TextColor.ANSI.RED;
+                    case NOTE -> TextColor.ANSI.CYAN;
+                    case BOLD, FAINT -> TextColor.ANSI.DEFAULT;
+                });
+        if (tone == Style.Tone.BOLD || tone == Style.Tone.BAD) {
+            graphics.enableModifiers(SGR.BOLD);
+        }
+    }
+
+    @Override
+    public void close() throws IOException {
+        screen.close();
+    }
+}

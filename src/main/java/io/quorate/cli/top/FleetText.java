@@ -1,0 +1,142 @@
+package io.quorate.cli.top;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import io.quorate.cli.output.Style;
+import io.quorate.cli.output.Style.Tone;
+import io.quorate.client.ClusterTree;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.function.Predicate;
+import java.util.stream.Stream;
+
+/** The header, the cluster table and the node table. */
+final class FleetText {
+
+    private final Style style;
+
+    FleetText(Style style) {
+        this.style = style;
+    }
+
+    List<String> header(Snapshot snapshot) {
+        JsonNode node = snapshot.node();
+        String leader = node.hasNonNull("leader")
+                ? "leader " + node.path("leader").asText()
+                : style.paint("NO LEADER", Tone.BAD);
+        String recoveries =
+                snapshot.recoveriesEnabled() ? "recoveries enabled" : style.paint("RECOVERIES DISABLED", Tone.BAD);
+        List<ClusterRow> rows = snapshot.clusters();
+        List<String> lines = new ArrayList<>();
+        lines.add(String.join("  ", style.paint("Quorate", Tone.BOLD), snapshot.address(), leader, recoveries));
+        lines.add(String.join(
+                "  ",
+                "clusters " + rows.size(),
+                "servers "
+                        + rows.stream()
+                                .mapToInt(row -> row.tree().members().size())
+                                .sum(),
+                count("failing", rows, row -> row.tree().health().equals("failing"), Tone.BAD),
+                count("degraded", rows, row -> row.tree().health().equals("degraded"), Tone.WARNING),
+                count("not ready", rows, row -> row.readinessState().equals("not_ready"), Tone.WARNING),
+                count("recovering", rows, ClusterRow::isRecovering, Tone.NOTE)));
+        if (node.hasNonNull("trouble")) {
+            lines.add(style.paint("Node unhealthy: " + node.path("trouble").asText(), Tone.BAD));
+        }
+        return lines;
+    }
+
+    private String count(String label, List<ClusterRow> rows, Predicate<ClusterRow> test, Tone tone) {
+        long count = rows.stream().filter(test).count();
+        return style.paint(label + " " + count, count == 0 ? Tone.FAINT : tone);
+    }
+
+    List<String> clusters(List<ClusterRow> rows) {
+        return Columns.lines(
+                style,
+                List.of("CLUSTER", "HEALTH", "FAILOVER", "PRIMARY", "UP", "LAG", "PROBLEM"),
+                rows.stream().map(this::cluster).toList());
+    }
+
+    private List<String> cluster(ClusterRow row) {
+        ClusterTree tree = row.tree();
+        List<ClusterTree.Member> reachable =
+                tree.members().stream().filter(ClusterTree.Member::isReachable).toList();
+        return List.of(
+                tree.alias(),
+                state(tree.health()),
+                state(row.isRecovering() ? "recovering" : row.readinessState()),
+                tree.primary().orElse("-"),
+                reachable.size() + "/" + tree.members().size(),
+                reachable.stream()
+                        .filter(member -> member.source().isPresent())
+                        .flatMap(member ->
+                                member.lagSeconds().map(lag -> Math.max(0, lag - member.delaySeconds())).stream())
+                        .max(Long::compare)
+                        .map(lag -> lag + " s")
+                        .orElse("-"),
+                problem(row));
+    }
+
+    private static String problem(ClusterRow row) {
+        Stream<String> diagnoses = row.tree().findings().stream()
+                .filter(finding -> !finding.severity().equals("info"))
+                .map(ClusterTree.Finding::code);
+        Stream<String> servers = row.tree().members().stream()
+                .filter(member -> member.downtime().isEmpty())
+                .flatMap(member ->
+                        member.problems().stream().map(problem -> problem.replace('_', ' ') + ": " + member.key()));
+        return Stream.concat(diagnoses, servers)
+                .findFirst()
+                .orElse(
+                        row.readinessState().equals("not_ready")
+                                ? row.readiness().path("sentence").asText()
+                                : "");
+    }
+
+    String state(String state) {
+        Tone tone = switch (state) {
+            case "healthy", "ready" -> Tone.GOOD;
+            case "failing", "not_ready" -> Tone.BAD;
+            case "recovering" -> Tone.NOTE;
+            case "left_alone" -> Tone.FAINT;
+            default -> Tone.WARNING;
+        };
+        return style.paint(state.replace('_', ' '), tone);
+    }
+
+    List<String> nodes(Snapshot snapshot) {
+        List<List<String>> rows = new ArrayList<>();
+        boolean hasLeader = snapshot.raft().hasNonNull("leader");
+        snapshot.raft().path("members").forEach(member -> rows.add(member(member, hasLeader)));
+        if (rows.isEmpty()) {
+            JsonNode node = snapshot.node();
+            rows.add(List.of(
+                    node.path("hostname").asText(),
+                    snapshot.isFromLeader() ? "leader" : "follower",
+                    node.path("isHealthy").asBoolean()
+                            ? style.paint("up", Tone.GOOD)
+                            : style.paint("unhealthy", Tone.BAD),
+                    "-",
+                    "-",
+                    node.path("version").asText(),
+                    snapshot.address()));
+        }
+        return Columns.lines(
+                style, List.of("NODE", "ROLE", "STATE", "DATA CENTER", "LOG LAG", "VERSION", "HTTP"), rows);
+    }
+
+    /** Only a leader knows which members answer. */
+    private List<String> member(JsonNode member, boolean hasLeader) {
+        String role = member.path("voter").asBoolean() ? "follower" : "learner";
+        String state =
+                member.path("active").asBoolean() ? style.paint("up", Tone.GOOD) : style.paint("unreachable", Tone.BAD);
+        return List.of(
+                member.path("id").asText(),
+                member.path("leads").asBoolean() ? style.paint("leader", Tone.BOLD) : role,
+                hasLeader ? state : state("unknown"),
+                member.path("labels").path("dataCenter").asText("-"),
+                member.path("behind").asText("-"),
+                member.path("version").asText("-"),
+                member.path("httpUri").asText("-"));
+    }
+}

@@ -1,0 +1,109 @@
+package io.quorate.cli.top;
+
+import io.quorate.cli.output.Style;
+import io.quorate.cli.output.Style.Tone;
+import io.quorate.cli.output.TerminalText;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Locale;
+import java.util.Optional;
+import java.util.function.Predicate;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/** Fits the open view to the terminal. */
+final class FrameLayout {
+
+    private static final List<String> HELP = """
+            Keys
+              Up, Down, k, j     select or scroll
+              PgUp, PgDn, g, G   by a page, to the top, to the end
+              Left, Right        scroll long lines
+              Enter              open the cluster: topology, readiness, recovery
+              /                  search this view
+              Esc                clear the search, or go back
+              c, n               clusters, nodes
+              q, Ctrl-C          quit
+
+            Columns
+              FAILOVER           whether the cluster could fail over now
+              UP                 reachable servers / all servers
+              LAG                highest replication lag, without configured delays
+              LOG LAG            log entries that the node has not received
+            """.lines().toList();
+
+    private final Style style;
+    private final FleetText fleet;
+    private final ClusterText cluster;
+    private final Navigation navigation;
+
+    FrameLayout(Style style, boolean isUnicode, Navigation navigation) {
+        this.style = style;
+        this.fleet = new FleetText(style);
+        this.cluster = new ClusterText(style, isUnicode);
+        this.navigation = navigation;
+    }
+
+    /** @param staleness the warning to show if the snapshot is out of date */
+    Frame frame(Snapshot snapshot, Optional<String> staleness, int width, int height) {
+        List<String> header = new ArrayList<>();
+        staleness.ifPresent(warning -> header.add(style.paint(warning, Tone.BAD)));
+        header.addAll(fleet.header(snapshot));
+        header.add("");
+
+        // The first line of each view is its heading, which stays in place.
+        List<String> content = content(snapshot, width);
+        int lines = content.size() - 1;
+        int pageHeight = Math.max(1, height - header.size() - 2);
+        int from = navigation.scroll(lines, pageHeight);
+        int to = Math.min(lines, from + pageHeight);
+        List<String> body = new ArrayList<>(content.subList(0, 1));
+        body.addAll(content.subList(from + 1, to + 1));
+        if (lines == 0) {
+            body.add(navigation.search().isEmpty() ? Top.NO_CLUSTERS : "Nothing matches the search.");
+        }
+        boolean hasCursor = navigation.view() == Navigation.View.CLUSTERS && lines > 0;
+        return new Frame(
+                header,
+                body,
+                navigation.left(),
+                hasCursor ? Optional.of(navigation.cursor() - from + 1) : Optional.empty(),
+                footer() + (lines > pageHeight ? "  [" + (from + 1) + "-" + to + " of " + lines + "]" : ""));
+    }
+
+    private List<String> content(Snapshot snapshot, int width) {
+        return switch (navigation.view()) {
+            case CLUSTERS -> fleet.clusters(navigation.list(snapshot.clusters()));
+            case CLUSTER ->
+                matching(navigation
+                        .selectedIn(snapshot.clusters())
+                        .map(row -> cluster.lines(row, width))
+                        .orElse(List.of("This cluster is no longer known.", "Press Esc for the list.")));
+            case NODES -> matching(fleet.nodes(snapshot));
+            case HELP -> matching(HELP);
+        };
+    }
+
+    private List<String> matching(List<String> lines) {
+        String wanted = navigation.search().toLowerCase(Locale.ROOT);
+        Predicate<String> matches = line -> Style.spans(line).stream()
+                .map(Style.Span::text)
+                .collect(Collectors.joining())
+                .toLowerCase(Locale.ROOT)
+                .contains(wanted);
+        return Stream.concat(lines.stream().limit(1), lines.stream().skip(1).filter(matches))
+                .toList();
+    }
+
+    private String footer() {
+        String search = "/" + TerminalText.line(navigation.search());
+        if (navigation.isTyping()) {
+            return search + "_  Enter apply  Esc cancel";
+        }
+        return (navigation.search().isEmpty() ? "" : style.paint(search, Tone.WARNING) + "  ")
+                + style.paint(
+                        (navigation.view() == Navigation.View.CLUSTERS ? "Enter open" : "Esc back")
+                                + "  / search  c clusters  n nodes  ? help  q quit",
+                        Tone.NOTE);
+    }
+}

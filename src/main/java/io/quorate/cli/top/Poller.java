@@ -1,0 +1,45 @@
+package io.quorate.cli.top;
+
+import io.quorate.cli.output.TerminalText;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.Optional;
+import java.util.function.Supplier;
+
+/** Keeps the latest snapshot and knows when it is out of date. One thread polls while another draws. */
+final class Poller {
+
+    /** A hung request must not leave old data on the screen unmarked until it times out. */
+    private static final Duration GRACE = Duration.ofSeconds(3);
+
+    private final Supplier<Snapshot> source;
+    private final Duration interval;
+    private volatile Snapshot latest;
+    private volatile Optional<String> failure = Optional.empty();
+
+    Poller(Snapshot first, Supplier<Snapshot> source, Duration interval) {
+        this.latest = first;
+        this.source = source;
+        this.interval = interval;
+    }
+
+    void poll() {
+        try {
+            latest = source.get();
+            failure = Optional.empty();
+        } catch (RuntimeException e) {
+            failure = Optional.of(TerminalText.line(String.valueOf(e.getMessage())));
+        }
+    }
+
+    Snapshot latest() {
+        return latest;
+    }
+
+    Optional<String> staleness(Instant now) {
+        Duration age = Duration.between(latest.at(), now);
+        boolean isLate = age.compareTo(interval.plus(GRACE)) > 0;
+        return failure.or(() -> isLate ? Optional.of("waiting for " + latest.address()) : Optional.empty())
+                .map(reason -> "STALE: data is " + age.toSeconds() + " s old; " + reason);
+    }
+}

@@ -1,0 +1,133 @@
+package io.quorate.cli.top;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.MissingNode;
+import io.quorate.client.Call;
+import io.quorate.client.ClientSettings;
+import io.quorate.client.QuorateClient;
+import io.quorate.client.QuorateException;
+import java.net.URI;
+import java.time.Duration;
+import java.time.Instant;
+import java.time.InstantSource;
+import java.util.ArrayList;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.Set;
+
+/**
+ * Reads snapshots from the leader if it is among the given addresses, and otherwise from any node that answers: an
+ * operator needs the console most when there is no leader. Used by one thread at a time.
+ */
+final class SnapshotSource {
+
+    private static final Duration READ_TIMEOUT = Duration.ofSeconds(5);
+
+    private final ClientSettings settings;
+    private final InstantSource clock;
+    private URI current;
+    private boolean isAtLeader;
+
+    /** The last Raft status, for the addresses of the other members. */
+    private JsonNode raft = MissingNode.getInstance();
+
+    SnapshotSource(ClientSettings settings, InstantSource clock) {
+        this.settings = settings;
+        this.clock = clock;
+        this.current = settings.endpoints().get(0);
+    }
+
+    /** @throws QuorateException the first failure, if no node answers */
+    Snapshot read() {
+        List<QuorateException> failures = new ArrayList<>();
+        for (URI endpoint : candidates()) {
+            try {
+                Snapshot snapshot = readFrom(endpoint);
+                // Behind a tunnel, an advertised address can belong to another installation.
+                if (settings.endpoints().contains(endpoint)
+                        || snapshot.raft().path("group").equals(raft.path("group"))) {
+                    current = endpoint;
+                    isAtLeader = snapshot.isFromLeader();
+                    raft = snapshot.raft();
+                    return snapshot;
+                }
+            } catch (QuorateException e) {
+                failures.add(e);
+            }
+        }
+        isAtLeader = false;
+        throw failures.get(0);
+    }
+
+    private Set<URI> candidates() {
+        Set<URI> candidates = new LinkedHashSet<>();
+        candidates.add(isAtLeader || settings.endpoints().size() == 1 ? current : leaderOrCurrent());
+        candidates.addAll(settings.endpoints());
+        raft.path("members")
+                .forEach(member -> advertised(member.path("httpUri").asText("")).ifPresent(candidates::add));
+        return candidates;
+    }
+
+    private URI leaderOrCurrent() {
+        try {
+            return QuorateClient.await(client(settings.endpoints()).endpoint());
+        } catch (QuorateException.NoLeader e) {
+            return current;
+        }
+    }
+
+    /** Only with the same scheme, so that credentials meant for HTTPS are never sent in clear. */
+    private Optional<URI> advertised(String address) {
+        try {
+            return Optional.of(URI.create(address))
+                    .filter(uri -> current.getScheme().equals(uri.getScheme()) && uri.getHost() != null)
+                    .map(uri -> uri.resolve(current.getRawPath()));
+        } catch (IllegalArgumentException malformed) {
+            return Optional.empty();
+        }
+    }
+
+    private Snapshot readFrom(URI endpoint) {
+        QuorateClient client = client(List.of(endpoint));
+        JsonNode fleet = QuorateClient.await(client.call(Call.read("v2/fleet"))).value();
+        Instant at = clock.instant();
+        return Snapshot.of(
+                at,
+                Objects.requireNonNullElse(endpoint.getAuthority(), endpoint.toString()),
+                fleet,
+                readiness(client),
+                raft(client));
+    }
+
+    /** The topology is still worth showing if readiness cannot be read. */
+    private static JsonNode readiness(QuorateClient client) {
+        try {
+            return QuorateClient.await(client.call(Call.read("v2/readiness"))).value();
+        } catch (QuorateException e) {
+            return MissingNode.getInstance();
+        }
+    }
+
+    private static JsonNode raft(QuorateClient client) {
+        try {
+            return QuorateClient.await(client.call(Call.read("v2/raft"))).value();
+        } catch (QuorateException.Refused | QuorateException.Unexpected withoutRaft) {
+            return MissingNode.getInstance();
+        }
+    }
+
+    /** Without retries: the next poll is the retry. */
+    private QuorateClient client(List<URI> endpoints) {
+        return QuorateClient.forOneQuestion(new ClientSettings(
+                endpoints,
+                settings.credentials(),
+                settings.tls(),
+                settings.connectTimeout(),
+                settings.leaderTimeout(),
+                READ_TIMEOUT,
+                settings.changeTimeout(),
+                Duration.ZERO));
+    }
+}

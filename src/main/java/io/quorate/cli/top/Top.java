@@ -1,0 +1,104 @@
+package io.quorate.cli.top;
+
+import com.googlecode.lanterna.input.KeyStroke;
+import io.quorate.cli.output.Style;
+import io.quorate.cli.output.TerminalText;
+import io.quorate.client.ClientSettings;
+import java.io.IOException;
+import java.time.Duration;
+import java.time.Instant;
+import java.time.InstantSource;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.Executors;
+import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.LockSupport;
+
+/** The console: one plain frame, or the interactive loop. */
+public final class Top {
+
+    static final String NO_CLUSTERS = "No clusters yet. Add one with: quorate-client discover HOST[:PORT]";
+
+    private static final int PLAIN_WIDTH = 100;
+    private static final Duration KEY_POLL = Duration.ofMillis(20);
+
+    private final InstantSource clock = InstantSource.system();
+    private final Navigation navigation = new Navigation();
+    private final SnapshotSource source;
+    private final Snapshot first;
+    private final boolean isUnicode;
+
+    /** Reads the first snapshot, so that a wrong address or password is an ordinary error. */
+    public Top(ClientSettings settings, boolean isUnicode) {
+        this.source = new SnapshotSource(settings, clock);
+        this.first = source.read();
+        this.isUnicode = isUnicode;
+    }
+
+    /** Starts at the cluster with this alias, ID or member; false if there is none. */
+    public boolean open(String name) {
+        Optional<ClusterRow> found = first.clusters().stream()
+                .filter(row -> row.isNamed(TerminalText.line(name)))
+                .findFirst();
+        found.ifPresent(navigation::open);
+        return found.isPresent();
+    }
+
+    /** The open cluster, or all clusters and nodes, without escape sequences and uncut. */
+    public List<String> plainFrame() {
+        Style plain = new Style(false);
+        FleetText fleet = new FleetText(plain);
+        List<String> lines = new ArrayList<>(fleet.header(first));
+        lines.add("");
+        Optional<ClusterRow> open = navigation.selectedIn(first.clusters());
+        if (open.isPresent()) {
+            lines.addAll(new ClusterText(plain, isUnicode).lines(open.get(), PLAIN_WIDTH));
+        } else {
+            lines.addAll(first.clusters().isEmpty() ? List.of(NO_CLUSTERS) : fleet.clusters(first.clusters()));
+            lines.add("");
+            lines.addAll(fleet.nodes(first));
+        }
+        return lines;
+    }
+
+    /** Returns when the operator quits. */
+    public void run(Style style, Duration interval) throws IOException {
+        Poller poller = new Poller(first, source::read, interval);
+        ScheduledExecutorService polling = Executors.newSingleThreadScheduledExecutor();
+        var unused = polling.scheduleWithFixedDelay(
+                poller::poll, interval.toMillis(), interval.toMillis(), TimeUnit.MILLISECONDS);
+        try (Display display = new Display()) {
+            loop(display, new FrameLayout(style, isUnicode, navigation), poller);
+        } finally {
+            polling.shutdownNow();
+        }
+    }
+
+    private void loop(Display display, FrameLayout layout, Poller poller) throws IOException {
+        Instant drawn = Instant.MIN;
+        Optional<String> drawnStaleness = Optional.empty();
+        Optional<KeyStroke> key = Optional.empty();
+        while (!navigation.hasQuit()) {
+            Optional<String> staleness = poller.staleness(clock.instant());
+            Snapshot snapshot = poller.latest();
+            if (display.wasResized()
+                    || key.isPresent()
+                    || !snapshot.at().equals(drawn)
+                    || !staleness.equals(drawnStaleness)) {
+                display.draw(layout.frame(
+                        snapshot,
+                        staleness,
+                        display.size().getColumns(),
+                        display.size().getRows()));
+                drawn = snapshot.at();
+                drawnStaleness = staleness;
+            } else {
+                LockSupport.parkNanos(KEY_POLL.toNanos());
+            }
+            key = display.key();
+            key.ifPresent(navigation::press);
+        }
+    }
+}

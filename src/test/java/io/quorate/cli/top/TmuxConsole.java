@@ -1,0 +1,84 @@
+package io.quorate.cli.top;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+
+/** {@code quorate-client top} in a tmux server of its own. When it ends, the pane shows its exit code and the terminal mode. */
+public final class TmuxConsole implements AutoCloseable {
+
+    private final Path socket;
+
+    /** @param variables {@code NAME=value} */
+    public TmuxConsole(Path folder, String... variables) throws IOException {
+        Path own = Files.createTempDirectory(folder, "");
+        socket = own.resolve("s");
+        Path script = Files.writeString(own.resolve("run"), """
+                before=$(stty -g)
+                env -u NO_COLOR "$@" '%s/bin/java' -XX:TieredStopAtLevel=1 -XX:+UseSerialGC -cp '%s' \
+                -Dquorate.client.terminal=true -Dquorate.client.keyboard=true -Dquorate.client.unicode=true \
+                io.quorate.cli.ClientMain top
+                echo "exit=$?"
+                [ "$before" = "$(stty -g)" ] && echo restored
+                sleep 120
+                """.formatted(
+                        System.getProperty("java.home"), System.getProperty("java.class.path")));
+        tmux(List.of("new-session", "-d", "-x", "110", "-y", "40", "sh", script.toString()), variables);
+    }
+
+    /** In tmux's notation: {@code Enter}, {@code C-c}, or text. */
+    public void press(String... keys) {
+        tmux(List.of("send-keys"), keys);
+    }
+
+    public void resize(int columns, int rows) {
+        tmux(List.of("resize-window", "-x", "" + columns, "-y", "" + rows));
+    }
+
+    public String screen() {
+        return tmux(List.of("capture-pane", "-p"));
+    }
+
+    public boolean hasColor() {
+        return Pattern.compile("\\e\\[(\\d+;)*[34][0-8][;m]")
+                .matcher(tmux(List.of("capture-pane", "-p", "-e")))
+                .find();
+    }
+
+    /** Waits until the screen matches all of these regular expressions. */
+    public void awaitScreen(String... patterns) {
+        await().atMost(Duration.ofSeconds(60)).untilAsserted(() -> {
+            String screen = screen();
+            Stream.of(patterns).forEach(pattern -> assertThat(screen).containsPattern(pattern));
+        });
+    }
+
+    private String tmux(List<String> command, String... arguments) {
+        List<String> line = new ArrayList<>(List.of("tmux", "-u", "-f", "/dev/null", "-S", socket.toString()));
+        line.addAll(command);
+        line.addAll(List.of(arguments));
+        try {
+            Process process = new ProcessBuilder(line).redirectErrorStream(true).start();
+            String output = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
+            assertThat(process.onExit().join().exitValue()).as(output).isZero();
+            return output;
+        } catch (IOException e) {
+            throw new UncheckedIOException("Cannot run tmux; on Debian: apt-get install tmux", e);
+        }
+    }
+
+    @Override
+    public void close() {
+        tmux(List.of("kill-server"));
+    }
+}
