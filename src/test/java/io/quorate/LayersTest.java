@@ -54,6 +54,8 @@ class LayersTest {
             readiness: service config api analysis operations.plan operations recovery.plan policy supervision readmodel \
             log statemachine
             http: service policy analysis statemachine operations.plan operations api readmodel log audit publishing
+            metrics: service analysis recovery.plan statemachine api readmodel log
+            jmx: metrics service analysis recovery.plan statemachine api readmodel log
             cli: client
             """.lines()
             .map(line -> List.of(line.split("[: ]+")))

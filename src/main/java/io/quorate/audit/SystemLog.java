@@ -14,7 +14,7 @@ import org.jspecify.annotations.Nullable;
  * The system's log, through the program {@code logger}, which knows where that is on each system; Java cannot write to
  * the datagram socket. The program is started with the first record, takes one line for each, and ends with this node.
  */
-final class SystemLog implements AuditSink {
+public final class SystemLog implements AuditSink {
 
     static final List<String> LOGGER = List.of("logger", "-t", "quorate", "-p", "user.info");
 
@@ -22,7 +22,7 @@ final class SystemLog implements AuditSink {
     private @Nullable Process process;
     private @Nullable BufferedWriter lines;
 
-    SystemLog(List<String> command) {
+    public SystemLog(List<String> command) {
         this.command = List.copyOf(command);
     }
 
@@ -31,6 +31,17 @@ final class SystemLog implements AuditSink {
         String line = AuditSink.oneLine("auditType:" + entry.type() + " instance:"
                 + entry.key().map(InstanceKey::toString).orElse("") + " cluster:" + clusterName + " message:"
                 + entry.text());
+        writeLine(line);
+    }
+
+    /** Ends the program, after it has sent what it was given. */
+    public void close() throws IOException {
+        if (lines != null) {
+            lines.close();
+        }
+    }
+
+    public void writeLine(String line) throws IOException {
         BufferedWriter to = writer();
         try {
             to.write(line);

@@ -33,6 +33,7 @@ final class HttpChecks {
             checks.warn(
                     ProcessKeys.LISTEN_SOCKET, "ListenSocket is set, which turns UseSSL off", HttpSecurityKeys.USE_SSL);
         }
+        MonitoringChecks.check(c, checks);
         if (!c.get(ProcessKeys.GRAPHITE_ADDR).isEmpty()
                 && c.get(ProcessKeys.GRAPHITE_PATH).isEmpty()) {
             checks.refuse(

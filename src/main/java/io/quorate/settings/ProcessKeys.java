@@ -1,5 +1,6 @@
 package io.quorate.settings;
 
+import io.quorate.model.Secret;
 import java.util.List;
 
 /** The process itself: where it listens, what it logs, what it audits, where its figures go. */
@@ -10,7 +11,6 @@ public final class ProcessKeys {
     public static final Key<Boolean> DEBUG = AREA.flag("Debug", false).restart().says("Log at level DEBUG.");
     public static final Key<Boolean> ENABLE_SYSLOG = AREA.flag("EnableSyslog", false)
             .restart()
-            .notYet()
             .says("Also send log lines of level INFO and above to the local syslog.");
     public static final Key<String> LISTEN_ADDRESS = AREA.text("ListenAddress", ":3000")
             .restart()
@@ -42,22 +42,17 @@ public final class ProcessKeys {
                     + " orchestrator.");
     public static final Key<Integer> AUDIT_PURGE_DAYS = AREA.count("AuditPurgeDays", 7)
             .says("Age at which audit records, detections and finished recoveries are deleted.");
-    public static final Key<String> GRAPHITE_ADDR = AREA.text("GraphiteAddr")
-            .restart()
-            .notYet()
-            .says("`host:port` of a Graphite plaintext listener; empty = off.");
+    public static final Key<String> GRAPHITE_ADDR =
+            AREA.text("GraphiteAddr").restart().says("`host:port` of a Graphite plaintext listener; empty = off.");
     public static final Key<String> GRAPHITE_PATH = AREA.text("GraphitePath")
             .restart()
-            .notYet()
             .says("Prefix of Graphite metric names; `{hostname}` expands to this node's name.");
     public static final Key<Boolean> GRAPHITE_CONVERT_HOSTNAME_DOTS_TO_UNDERSCORES = AREA.flag(
                     "GraphiteConvertHostnameDotsToUnderscores", true)
             .restart()
-            .notYet()
             .says("Replace dots in `{hostname}` with `_`, so that it stays one path element.");
     public static final Key<Integer> GRAPHITE_POLL_SECONDS = AREA.integer("GraphitePollSeconds", 60)
             .restart()
-            .notYet()
             .says("Interval of the Graphite export; 0 or less = off. Always 60 s in orchestrator.");
     public static final Key<String> PREPEND_MESSAGES_WITH_ORC_IDENTITY = AREA.word(
                     "PrependMessagesWithOrcIdentity", "", "", "none", "FQDN", "hostname", "custom")
@@ -72,8 +67,21 @@ public final class ProcessKeys {
     public static final Key<Boolean> PROMETHEUS_ENABLED = AREA.flag("PrometheusEnabled", true)
             .from(Origin.PROXYSQL)
             .restart()
-            .notYet()
             .says("Serve Prometheus metrics at `/metrics`.");
+    public static final Key<Boolean> PROMETHEUS_PER_SERVER = AREA.flag("PrometheusPerServer", false)
+            .from(Origin.QUORATE)
+            .restart()
+            .says("Add up to four series per server to `/metrics`.");
+    public static final Key<String> JMX_LISTEN_ADDRESS = AREA.text("JmxListenAddress")
+            .from(Origin.QUORATE)
+            .restart()
+            .says("`host:port` for remote JMX; empty = off. Needs `JmxUser` and `JmxPassword`.");
+    public static final Key<String> JMX_USER =
+            AREA.text("JmxUser").from(Origin.QUORATE).restart().says("User name for remote JMX.");
+    public static final Key<Secret> JMX_PASSWORD =
+            AREA.secret("JmxPassword").from(Origin.QUORATE).restart().says("Password for remote JMX.");
+    public static final Key<Boolean> JMX_READ_ONLY =
+            AREA.flag("JmxReadOnly", false).from(Origin.QUORATE).restart().says("Refuse operations over remote JMX.");
 
     private ProcessKeys() {}
 }

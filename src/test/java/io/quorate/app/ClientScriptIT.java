@@ -79,6 +79,7 @@ class ClientScriptIT {
                 .containsExactlyInAnyOrder(key("replica1"), key("replica2"));
         assertThat(printed("-c", "is-replicating", "-i", key("replica2"))).isEqualTo(key("replica2") + "\n");
         assertThat(printed("-c", "topology", "-i", primary)).startsWith(primary).contains("\n+ " + key("replica1"));
+        assertThat(printed("top", "--once")).contains(primary, "3/3").doesNotContain("\u001b");
         assertThat(printed("-c", "check-global-recoveries")).isEqualTo("enabled\n");
     }
 

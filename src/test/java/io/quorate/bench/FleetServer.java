@@ -100,7 +100,7 @@ public final class FleetServer {
         return "shard-" + cluster + "-db" + server;
     }
 
-    private static Topology cluster(int number) {
+    static Topology cluster(int number) {
         String primary = host(number, 0);
         String[] replicas =
                 IntStream.range(1, CLUSTER_SIZE).mapToObj(i -> host(number, i)).toArray(String[]::new);

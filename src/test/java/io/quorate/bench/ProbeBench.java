@@ -81,7 +81,7 @@ public final class ProbeBench {
         }
     }
 
-    private static JdbcServerGateways gateways() {
+    static JdbcServerGateways gateways() {
         Settings.Names names = Settings.Names.DEFAULT;
         Settings settings = Settings.withAccount("quorate", Secret.of("quorate"))
                 .with(new Settings.Names(

@@ -57,6 +57,9 @@ class ChecksTest {
             SSLPrivateKeyFile                          | {`UseSSL`: true, `SSLCertFile`: `c`}
             SSLCertFile                                | {`UseSSL`: true, `SSLPrivateKeyFile`: `k`}
             GraphitePath                               | {`GraphiteAddr`: `g:2003`}
+            JmxUser                                    | {`JmxListenAddress`: `127.0.0.1:9010`, `JmxPassword`: `p`}
+            JmxPassword                                | {`JmxListenAddress`: `127.0.0.1:9010`, `JmxUser`: `u`}
+            JmxListenAddress                           | {`JmxListenAddress`: `9010`, `JmxUser`: `u`, `JmxPassword`: `p`}
             DataCenterPattern                          | {`DataCenterPattern`: `no group`}
             RegionPattern                              | {`RegionPattern`: `[a-`}
             DiscoveryIgnoreHostnameFilters             | {`DiscoveryIgnoreHostnameFilters`: [`ok`, `(`]}

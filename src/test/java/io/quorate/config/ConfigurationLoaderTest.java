@@ -226,8 +226,10 @@ class ConfigurationLoaderTest {
 
     @Test
     void unimplementedKeysAreNamedInOneLineUnlessTheyHaveTheirDefault() {
-        assertThat(files.warnings("{\"WebMessage\": \"hi\", \"GraphiteAddr\": \"g:1\", \"AuditPurgeDays\": 7}"))
-                .containsExactly("warning: ignored because they are not implemented: GraphiteAddr, WebMessage");
+        assertThat(files.warnings(
+                        "{\"TLSCacheTTLFactor\": 7, \"PostgreSQLTopologyUser\": \"u\", \"AuditPurgeDays\": 7}"))
+                .containsExactly(
+                        "warning: ignored because they are not implemented: PostgreSQLTopologyUser, TLSCacheTTLFactor");
     }
 
     @Test

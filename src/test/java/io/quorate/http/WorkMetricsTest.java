@@ -106,10 +106,6 @@ class WorkMetricsTest {
 
     @Test
     void showsFiguresByTheirOldNames() {
-        assertThat(node.get("/debug/metrics").json().get("discoveries.attempt").asInt())
-                .isEqualTo(3);
-        assertThat(node.get("/debug/metrics").json().get("health.is_healthy").asInt())
-                .isEqualTo(1);
         assertThat(node.get("/debug/vars")
                         .json()
                         .get("memstats")

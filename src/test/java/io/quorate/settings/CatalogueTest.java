@@ -89,6 +89,11 @@ class CatalogueTest {
                         "FenceIsolatedPrimary=false",
                         "RecoverWritableReplicas=false",
                         "WriteProbeTimeoutSeconds=5",
+                        "PrometheusPerServer=false",
+                        "JmxListenAddress=",
+                        "JmxUser=",
+                        "JmxPassword=",
+                        "JmxReadOnly=false",
                         "WriteProbeTable=quorate.write_probe",
                         "FailureConfirmationAttempts=1",
                         "FailureConfirmationSeconds=0",
@@ -181,7 +186,7 @@ class CatalogueTest {
     void everyPasswordAndTokenIsASecret() {
         assertThat(Catalogue.keys())
                 .filteredOn(key -> key.name().matches(".*(Password|AclToken|ClientSecret)$"))
-                .hasSize(10)
+                .hasSize(11)
                 .allMatch(Key::isSecret);
     }
 

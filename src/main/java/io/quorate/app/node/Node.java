@@ -7,6 +7,7 @@ import com.typesafe.config.ConfigFactory;
 import io.quorate.app.process.ErrorText;
 import io.quorate.app.process.LogLevel;
 import io.quorate.app.process.NodeMode;
+import io.quorate.app.process.SyslogAppender;
 import io.quorate.config.Configuration;
 import io.quorate.config.LiveConfiguration;
 import io.quorate.config.mapping.ToDispatchers;
@@ -55,12 +56,14 @@ public final class Node implements AutoCloseable {
         if (configuration.get(ProcessKeys.DEBUG)) {
             LogLevel.set(Level.DEBUG);
         }
+        Runnable stopSyslog = configuration.get(ProcessKeys.ENABLE_SYSLOG) ? SyslogAppender.install() : () -> {};
         Config config = ToJournal.config(configuration)
                 .withFallback(ToDispatchers.config(configuration))
                 .withFallback(network(configuration))
                 .withFallback(ConfigFactory.load());
         ActorSystem<Root.Command> system =
                 ActorSystem.create(Root.create(live, duties, promises), AkkaSettings.SYSTEM, config);
+        var unused = system.getWhenTerminated().thenRun(stopSyslog);
         return new Node(system, promises);
     }
 

@@ -27,6 +27,7 @@ import io.quorate.log.Group;
 import io.quorate.log.GroupStatus;
 import io.quorate.log.Leadership;
 import io.quorate.log.ReplicatedLog;
+import io.quorate.metrics.Samples;
 import io.quorate.model.InstanceKey;
 import io.quorate.readmodel.ClusterNaming;
 import io.quorate.readmodel.LiveReadModel;
@@ -38,11 +39,13 @@ import io.quorate.service.local.NoServers;
 import io.quorate.service.port.LocalMember;
 import io.quorate.service.port.OperationCommands;
 import io.quorate.service.port.Ports;
+import io.quorate.service.port.Telemetry;
 import io.quorate.settings.ClassificationKeys;
 import io.quorate.settings.DiscoveryKeys;
 import io.quorate.settings.RaftKeys;
 import io.quorate.settings.TopologyKeys;
 import io.quorate.supervision.Supervisors;
+import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.time.Duration;
 import java.time.InstantSource;
@@ -97,7 +100,8 @@ final class Root {
     private final ReplicatedLog log;
     private final NodeMode duties;
     private final ProbeSamples samples;
-    private final WorkInProgress work = new WorkInProgress();
+    private final Samples metrics = new Samples();
+    private final WorkInProgress work = new WorkInProgress(metrics::phaseEnded);
     private Optional<Joiner> joiner = Optional.empty();
     private volatile Supplier<List<PublishingFacts>> stores = List::of;
 
@@ -188,7 +192,7 @@ final class Root {
 
     private Ports watching(LiveReadModel readModel) {
         List<ActorRef<Void>> logActors = context.getChildren();
-        Watch watch = new Watch(context, live, keeper, readModel, samples, work, clock);
+        Watch watch = new Watch(context, live, keeper, readModel, samples, metrics, work, clock);
         Ports ports = watch.start();
         // Without one of these actors the node would answer requests but never fail a primary over.
         context.getChildren().stream()
@@ -241,8 +245,15 @@ final class Root {
     }
 
     private void startHttp(Ports ports) {
+        Telemetry telemetry;
+        try {
+            telemetry = Monitoring.start(context.getSystem(), live, ports, metrics);
+        } catch (IOException | IllegalArgumentException e) {
+            context.getSelf().tell(new Failed("cannot listen on JmxListenAddress: " + ErrorText.of(e)));
+            return;
+        }
         context.pipeToSelf(
-                HttpServer.start(context.getSystem(), ToHttp.settings(configuration), ports),
+                HttpServer.start(context.getSystem(), ToHttp.settings(configuration), ports, telemetry),
                 (server, e) -> e == null
                         ? new Listening(server)
                         : new Failed("cannot listen on " + ToHttp.listener(configuration) + ": " + ErrorText.of(e)));

@@ -18,6 +18,7 @@ import io.quorate.hooks.HookPoint;
 import io.quorate.hooks.HookSettings;
 import io.quorate.hooks.RoleSwap;
 import io.quorate.log.ReplicatedLog;
+import io.quorate.metrics.Samples;
 import io.quorate.model.InstanceKey;
 import io.quorate.model.Observation;
 import io.quorate.model.ProbeFailure;
@@ -99,6 +100,7 @@ final class Watch {
     private final ReplicatedLog log;
     private final LiveReadModel readModel;
     private final ProbeSamples samples;
+    private final Samples metrics;
     private final WorkInProgress work;
     private final InstantSource clock;
     private final SetPolicies policies;
@@ -117,6 +119,7 @@ final class Watch {
             LogProvider keeper,
             LiveReadModel readModel,
             ProbeSamples samples,
+            Samples metrics,
             WorkInProgress work,
             InstantSource clock) {
         this.context = context;
@@ -126,6 +129,7 @@ final class Watch {
         this.log = keeper.log();
         this.readModel = readModel;
         this.samples = samples;
+        this.metrics = metrics;
         this.work = work;
         this.clock = clock;
         this.policies = new SetPolicies(
@@ -355,7 +359,7 @@ final class Watch {
                 keeper.node(),
                 log,
                 gateways,
-                publishing.before(hooks),
+                publishing.before(new TimedHooks(hooks, metrics)),
                 policies,
                 configuration.get(PublishingKeys.KV_CLUSTER_MASTER_PREFIX),
                 executor("quorate.operation-io"),
@@ -368,6 +372,7 @@ final class Watch {
     /** The fleet is started first, but has nobody to look at before the supervisors tell it to. */
     private void forward(Observation observation) {
         if (observation.observer().isEmpty()) {
+            metrics.probed(observation);
             samples.add(new ProbeSample(
                     observation.lastChecked().orElseGet(clock::instant),
                     observation.key(),

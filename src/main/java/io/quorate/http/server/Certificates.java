@@ -45,7 +45,7 @@ public final class Certificates {
         }
     }
 
-    static Certificates of(Encryption files) {
+    public static Certificates of(Encryption files) {
         return new Certificates(files);
     }
 
@@ -58,7 +58,7 @@ public final class Certificates {
         return engine;
     }
 
-    private synchronized SSLContext context() {
+    public synchronized SSLContext context() {
         try {
             if (!loaded.times().equals(times())) {
                 loaded = load(PassphrasePrompt::entered);

@@ -15,6 +15,7 @@ import io.quorate.http.HttpThreads;
 import io.quorate.http.Settings;
 import io.quorate.readmodel.ReadModel;
 import io.quorate.service.port.Ports;
+import io.quorate.service.port.Telemetry;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.net.SocketAddress;
@@ -65,8 +66,14 @@ public final class HttpServer {
 
     /** Binds; fails with the reason when the address is taken or unknown, or the certificates cannot be used. */
     public static CompletionStage<HttpServer> start(ActorSystem<?> system, Settings settings, Ports ports) {
+        return start(system, settings, ports, Telemetry.NONE);
+    }
+
+    /** The same with metrics. */
+    public static CompletionStage<HttpServer> start(
+            ActorSystem<?> system, Settings settings, Ports ports, Telemetry telemetry) {
         try {
-            Entrance entrance = new Entrance(new RootHandler(system, settings, ports));
+            Entrance entrance = new Entrance(new RootHandler(system, settings, ports, telemetry));
             Optional<Path> socket = settings.transport().socket();
             return socket.isPresent()
                     ? CompletableFuture.completedFuture(atSocket(socket.get(), system, entrance))

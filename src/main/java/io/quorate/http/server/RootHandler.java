@@ -25,6 +25,7 @@ import io.quorate.http.v1.Ham4db;
 import io.quorate.http.v1.admin.HealthRoutes;
 import io.quorate.http.v2.live.EventStream;
 import io.quorate.service.port.Ports;
+import io.quorate.service.port.Telemetry;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
@@ -47,13 +48,18 @@ public final class RootHandler {
     private final ApiHandler api;
     private final StaticFiles files;
     private final HealthRoutes health;
-    private final DebugPages debug;
+    private final MetricsPages metrics;
 
     public RootHandler(ActorSystem<?> system, Settings settings, Ports ports) {
-        this(system, settings, ports, SharedResources.of(system, settings, ports));
+        this(system, settings, ports, Telemetry.NONE);
     }
 
-    private RootHandler(ActorSystem<?> system, Settings settings, Ports ports, SharedResources lasting) {
+    RootHandler(ActorSystem<?> system, Settings settings, Ports ports, Telemetry telemetry) {
+        this(system, settings, ports, SharedResources.of(system, settings, ports), telemetry);
+    }
+
+    private RootHandler(
+            ActorSystem<?> system, Settings settings, Ports ports, SharedResources lasting, Telemetry telemetry) {
         this.system = system;
         this.settings = settings;
         this.ports = ports;
@@ -68,7 +74,7 @@ public final class RootHandler {
                 ApiRoutes.table(system, ports, settings, lasting), system, ports, settings, lasting.toLeader());
         this.files = new StaticFiles(settings.urlPrefix());
         this.health = new HealthRoutes(ports);
-        this.debug = new DebugPages(ports);
+        this.metrics = new MetricsPages(telemetry, settings.urlPrefix());
     }
 
     public EventStream events() {
@@ -78,10 +84,14 @@ public final class RootHandler {
     /** The same with other settings, for the requests that come from now on. */
     RootHandler goingBy(Settings changed) {
         lasting.events().goBy(changed);
-        return new RootHandler(system, changed, ports, lasting);
+        return new RootHandler(system, changed, ports, lasting, metrics.telemetry());
     }
 
     public CompletionStage<HttpResponse> handle(HttpRequest request) {
+        return metrics.timed(request, this::respond);
+    }
+
+    private CompletionStage<HttpResponse> respond(HttpRequest request) {
         Optional<Caller> caller = gate.caller(request);
         String path = request.getUri().getPathString();
         if (caller.isEmpty()) {
@@ -132,7 +142,9 @@ public final class RootHandler {
         return path.equals(settings.urlPrefix() + "/web/access-token")
                         && request.method().equals(HttpMethods.GET)
                 ? signIn(request, caller)
-                : CompletableFuture.completedFuture(page(request, path));
+                : metrics.serve(request, path)
+                        .filter(found -> !isOwnStatus(path))
+                        .orElseGet(() -> CompletableFuture.completedFuture(page(request, path)));
     }
 
     private CompletionStage<Answer> signIn(HttpRequest request, Caller caller) {
@@ -149,7 +161,7 @@ public final class RootHandler {
             return files.toStart();
         }
         if (path.startsWith(settings.urlPrefix() + "/debug/")) {
-            return debug.serve(request, path.substring(settings.urlPrefix().length()));
+            return DebugPages.serve(request, path.substring(settings.urlPrefix().length()));
         }
         return path.startsWith(settings.urlPrefix() + "/")
                 ? files.serve(request, elements(path))

@@ -56,6 +56,7 @@ public final class PrimaryReplacement implements Repair {
     private final Progress progress = new Progress();
 
     private ReplacementPhase phase = ReplacementPhase.RESUME;
+    private long phaseBeganNanos;
     private PrimaryFailure failure;
     private Map<InstanceKey, Blockage> blocked = Map.of();
 
@@ -108,10 +109,12 @@ public final class PrimaryReplacement implements Repair {
 
     @Override
     public CompletionStage<Repaired> carryOut() {
+        phaseBeganNanos = System.nanoTime();
         return place.assignment()
                 .inherited()
                 .flatMap(intent -> intent.successor().map(candidate -> resume(candidate, intent)))
-                .orElseGet(this::inspect);
+                .orElseGet(this::inspect)
+                .whenComplete((repaired, error) -> endPhase());
     }
 
     // Resume
@@ -363,7 +366,14 @@ public final class PrimaryReplacement implements Repair {
         if (!phase.leadsTo(next)) {
             throw new IllegalStateException("Internal error: phase " + next + " cannot follow " + phase);
         }
+        endPhase();
         phase = next;
+    }
+
+    private void endPhase() {
+        long now = System.nanoTime();
+        place.with().work().phaseEnded(phase.name(), Duration.ofNanos(now - phaseBeganNanos));
+        phaseBeganNanos = now;
     }
 
     /** The next leader must know of a change before it is made. */

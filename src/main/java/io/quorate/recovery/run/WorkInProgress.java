@@ -2,11 +2,13 @@ package io.quorate.recovery.run;
 
 import io.quorate.model.InstanceKey;
 import io.quorate.recovery.plan.PromotionPoint;
+import java.time.Duration;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.BiConsumer;
 
 /**
  * Which recoveries of this node have not ended, their last steps recorded; so that a node that is told to stop can let
@@ -17,6 +19,20 @@ public final class WorkInProgress {
     private final Set<Work> open = ConcurrentHashMap.newKeySet();
     private final Set<InstanceKey> moving = ConcurrentHashMap.newKeySet();
     private final Map<String, PromotionPoint> points = new ConcurrentHashMap<>();
+    private final BiConsumer<String, Duration> phaseTimes;
+
+    public WorkInProgress() {
+        this((phase, took) -> {});
+    }
+
+    /** @param phaseTimes receives the duration of each phase of a failover; must not block */
+    public WorkInProgress(BiConsumer<String, Duration> phaseTimes) {
+        this.phaseTimes = phaseTimes;
+    }
+
+    void phaseEnded(String phase, Duration took) {
+        phaseTimes.accept(phase, took);
+    }
 
     /** One recovery. */
     static final class Work {

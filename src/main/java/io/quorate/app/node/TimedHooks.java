@@ -1,0 +1,33 @@
+package io.quorate.app.node;
+
+import io.quorate.hooks.HookEvent;
+import io.quorate.hooks.HookOutcome;
+import io.quorate.hooks.HookPoint;
+import io.quorate.hooks.HookResult;
+import io.quorate.hooks.HookValues;
+import io.quorate.metrics.Samples;
+import io.quorate.recovery.run.RecoveryServices;
+import java.util.function.Consumer;
+
+/** Reports the duration and result of each hook, including those that the recovery does not wait for. */
+record TimedHooks(RecoveryServices.Hooks hooks, Samples samples) implements RecoveryServices.Hooks {
+
+    @Override
+    public HookResult run(HookPoint point, HookValues values, Consumer<HookEvent> listener) {
+        return hooks.run(point, values, event -> {
+            if (event instanceof HookEvent.Finished finished
+                    && !(finished.outcome().ending() instanceof HookOutcome.Detached)) {
+                samples.hookEnded(
+                        point.key(),
+                        finished.outcome().isSuccess(),
+                        finished.outcome().took());
+            }
+            listener.accept(event);
+        });
+    }
+
+    @Override
+    public RecoveryServices.Hooks ofSet(String name) {
+        return new TimedHooks(hooks.ofSet(name), samples);
+    }
+}

@@ -1,0 +1,46 @@
+package io.quorate.config;
+
+import io.quorate.settings.HttpSecurityKeys;
+import io.quorate.settings.ProcessKeys;
+import java.util.Optional;
+
+/** Checks the Graphite address and remote JMX. */
+final class MonitoringChecks {
+
+    private MonitoringChecks() {}
+
+    static void check(Configuration c, Checks checks) {
+        String graphite = c.get(ProcessKeys.GRAPHITE_ADDR);
+        if (!graphite.isEmpty() && NodeAddress.parse(graphite, 0).isEmpty()) {
+            checks.warn(ProcessKeys.GRAPHITE_ADDR, "GraphiteAddr is not of the form host:port, so no metrics are sent");
+        }
+        if (!c.get(ProcessKeys.JMX_LISTEN_ADDRESS).isEmpty()) {
+            checkJmx(c, checks);
+        }
+    }
+
+    private static void checkJmx(Configuration c, Checks checks) {
+        Optional<NodeAddress> address =
+                NodeAddress.parse(c.get(ProcessKeys.JMX_LISTEN_ADDRESS), -1).filter(parsed -> parsed.port() >= 0);
+        if (address.isEmpty()) {
+            checks.refuse(
+                    ProcessKeys.JMX_LISTEN_ADDRESS, "JmxListenAddress must be host:port, such as \"127.0.0.1:9010\"");
+        } else if (!address.get().isLoopback() && !c.get(HttpSecurityKeys.USE_SSL)) {
+            checks.warn(
+                    ProcessKeys.JMX_LISTEN_ADDRESS,
+                    "JmxListenAddress receives the password unencrypted; set UseSSL, or listen on 127.0.0.1");
+        }
+        if (c.get(ProcessKeys.JMX_USER).isEmpty()) {
+            checks.refuse(
+                    ProcessKeys.JMX_USER,
+                    "JmxUser is not set; JmxListenAddress needs it",
+                    ProcessKeys.JMX_LISTEN_ADDRESS);
+        }
+        if (c.get(ProcessKeys.JMX_PASSWORD).isEmpty()) {
+            checks.refuse(
+                    ProcessKeys.JMX_PASSWORD,
+                    "JmxPassword is not set; JmxListenAddress needs it",
+                    ProcessKeys.JMX_LISTEN_ADDRESS);
+        }
+    }
+}

@@ -1,0 +1,58 @@
+package io.quorate.config.mapping;
+
+import io.quorate.config.Configuration;
+import io.quorate.config.NodeAddress;
+import io.quorate.http.server.Certificates;
+import io.quorate.jmx.RemoteJmx;
+import io.quorate.log.StoreQuota;
+import io.quorate.metrics.GraphiteExport;
+import io.quorate.metrics.MetricsSettings;
+import io.quorate.model.Thresholds;
+import io.quorate.settings.DiscoveryKeys;
+import io.quorate.settings.ProcessKeys;
+import io.quorate.settings.RaftKeys;
+import java.time.Duration;
+import java.util.Optional;
+import java.util.function.Supplier;
+
+/** The settings of metrics, Graphite and remote JMX. */
+public final class ToMonitoring {
+
+    private static final int GRAPHITE_PORT = 2003;
+
+    private ToMonitoring() {}
+
+    public static MetricsSettings metrics(Configuration c, Supplier<Thresholds> thresholds) {
+        return new MetricsSettings(
+                c.get(ProcessKeys.PROMETHEUS_ENABLED),
+                c.get(ProcessKeys.PROMETHEUS_PER_SERVER),
+                c.duration(DiscoveryKeys.INSTANCE_POLL_SECONDS),
+                StoreQuota.configured(c.get(RaftKeys.STORE_QUOTA_MEGABYTES)),
+                thresholds);
+    }
+
+    public static Optional<GraphiteExport.Target> graphite(Configuration c, String hostname) {
+        int seconds = c.get(ProcessKeys.GRAPHITE_POLL_SECONDS);
+        String name = c.get(ProcessKeys.GRAPHITE_CONVERT_HOSTNAME_DOTS_TO_UNDERSCORES)
+                ? hostname.replace('.', '_')
+                : hostname;
+        return NodeAddress.parse(c.get(ProcessKeys.GRAPHITE_ADDR), GRAPHITE_PORT)
+                .filter(address -> seconds > 0)
+                .map(address -> new GraphiteExport.Target(
+                        address.host(),
+                        address.port(),
+                        c.get(ProcessKeys.GRAPHITE_PATH).replace("{hostname}", name),
+                        Duration.ofSeconds(seconds)));
+    }
+
+    public static Optional<RemoteJmx.Listener> remoteJmx(Configuration c) {
+        return NodeAddress.parse(c.get(ProcessKeys.JMX_LISTEN_ADDRESS), 0)
+                .map(address -> new RemoteJmx.Listener(
+                        address.host(),
+                        address.port(),
+                        c.get(ProcessKeys.JMX_USER),
+                        c.get(ProcessKeys.JMX_PASSWORD),
+                        c.get(ProcessKeys.JMX_READ_ONLY),
+                        ToHttp.encryption(c).map(files -> Certificates.of(files).context())));
+    }
+}

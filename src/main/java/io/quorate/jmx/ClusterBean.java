@@ -1,0 +1,127 @@
+package io.quorate.jmx;
+
+import io.quorate.analysis.DiagnosisCode;
+import io.quorate.api.FleetClusterJson;
+import io.quorate.api.v2.ReadinessDocument;
+import io.quorate.metrics.ClusterFigures;
+import io.quorate.model.Instance;
+import io.quorate.model.Member;
+import io.quorate.model.RecoveryRecord;
+import io.quorate.model.Thresholds;
+import io.quorate.readmodel.ClusterView;
+import io.quorate.readmodel.FleetView;
+import io.quorate.service.port.Ports;
+import java.util.List;
+import java.util.Locale;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/** Looks its cluster up by alias at each call, so it follows a failover. */
+record ClusterBean(String alias, Ports ports, Supplier<Thresholds> thresholds, JmxOperations operations)
+        implements ClusterMXBean {
+
+    private ClusterView cluster() {
+        FleetView view = ports.readModel().view();
+        return view.clusterByAlias(alias)
+                .or(() -> view.cluster(alias))
+                .orElseThrow(() -> new IllegalStateException("Cluster " + alias + " was renamed or forgotten"));
+    }
+
+    @Override
+    public @Nullable String getPrimary() {
+        return cluster()
+                .topology()
+                .primary()
+                .map(primary -> primary.key().toString())
+                .orElse(null);
+    }
+
+    @Override
+    public String getHealth() {
+        return FleetClusterJson.health(
+                cluster(), thresholds.get(), ports.clock().instant());
+    }
+
+    @Override
+    public int getServerCount() {
+        return cluster().size();
+    }
+
+    @Override
+    public @Nullable Long getMaxLagSeconds() {
+        return new ClusterFigures(cluster())
+                .maxLagSeconds(ports.clock().instant())
+                .orElse(null);
+    }
+
+    @Override
+    public @Nullable ReadinessRow getReadiness() {
+        return ports.recovery()
+                .foresight()
+                .readiness(cluster())
+                .map(ReadinessDocument::summary)
+                .map(summary -> new ReadinessRow(
+                        summary.state().name().toLowerCase(Locale.ROOT),
+                        summary.sentence(),
+                        summary.remedy().orElse(null),
+                        summary.successor().orElse(null)))
+                .orElse(null);
+    }
+
+    @Override
+    public List<ServerRow> getServers() {
+        return cluster().topology().members().stream().map(this::server).toList();
+    }
+
+    @Override
+    public List<DiagnosisRow> getDiagnoses() {
+        return cluster().diagnoses().stream()
+                .filter(found -> !found.isIgnored() && found.code() != DiagnosisCode.NO_PROBLEM)
+                .map(found ->
+                        new DiagnosisRow(found.key().toString(), found.code().apiName(), found.description()))
+                .toList();
+    }
+
+    @Override
+    public List<RecoveryRow> getRecoveries() {
+        return ClusterFigures.recoveries(ports.readModel().view())
+                .getOrDefault(cluster().name(), List.of())
+                .stream()
+                .map(ClusterBean::recovery)
+                .toList();
+    }
+
+    @Override
+    public void acknowledgeRecoveries(String comment) {
+        operations.acknowledgeCluster(alias, comment);
+    }
+
+    private ServerRow server(Member member) {
+        return new ServerRow(
+                member.key().toString(),
+                member.observation().above().map(Object::toString).orElse(null),
+                member.place().dataCenter(),
+                member.isLastCheckValid(),
+                member.instance().map(Instance::isReadOnly).orElse(null),
+                member.isLastCheckValid() && member.isReplicating(),
+                ClusterFigures.lagSeconds(member).orElse(null),
+                member.isDowntimedAt(ports.clock().instant()));
+    }
+
+    private static RecoveryRow recovery(RecoveryRecord recovery) {
+        return new RecoveryRow(
+                recovery.uid(),
+                recovery.failure().analysis(),
+                recovery.failure().key().toString(),
+                recovery.startedAt().toString(),
+                state(recovery),
+                recovery.successor().map(Object::toString).orElse(null),
+                recovery.acknowledgement().isPresent());
+    }
+
+    static String state(RecoveryRecord recovery) {
+        return recovery.result()
+                .map(result -> result.isSuccessful() ? "succeeded" : "failed")
+                .orElse("running");
+    }
+}

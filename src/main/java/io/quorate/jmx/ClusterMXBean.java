@@ -1,0 +1,60 @@
+package io.quorate.jmx;
+
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/** {@code io.quorate:type=Cluster,name=ALIAS}. Unknown values are null. */
+public interface ClusterMXBean {
+
+    /** One MySQL server. */
+    record ServerRow(
+            String server,
+            @Nullable String source,
+            String dataCenter,
+            boolean reachable,
+            @Nullable Boolean readOnly,
+            boolean replicating,
+            @Nullable Long lagSeconds,
+            boolean downtimed) {}
+
+    /** One current diagnosis. */
+    record DiagnosisRow(String server, String code, String description) {}
+
+    /** Whether the cluster could fail over. */
+    record ReadinessRow(
+            String state,
+            String reason,
+            @Nullable String remedy,
+            @Nullable String successor) {}
+
+    /** One recovery, whose state is {@code running}, {@code succeeded} or {@code failed}. */
+    record RecoveryRow(
+            String uid,
+            String code,
+            String server,
+            String startedAt,
+            String state,
+            @Nullable String successor,
+            boolean acknowledged) {}
+
+    @Nullable
+    String getPrimary();
+
+    String getHealth();
+
+    int getServerCount();
+
+    @Nullable
+    Long getMaxLagSeconds();
+
+    @Nullable
+    ReadinessRow getReadiness();
+
+    List<ServerRow> getServers();
+
+    List<DiagnosisRow> getDiagnoses();
+
+    List<RecoveryRow> getRecoveries();
+
+    void acknowledgeRecoveries(String comment);
+}

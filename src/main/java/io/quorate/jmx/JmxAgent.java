@@ -1,0 +1,149 @@
+package io.quorate.jmx;
+
+import io.quorate.metrics.ClusterFigures;
+import io.quorate.metrics.NewEvents;
+import io.quorate.model.Thresholds;
+import io.quorate.readmodel.ClusterView;
+import io.quorate.readmodel.ReadModel;
+import io.quorate.service.port.Ports;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.ScheduledThreadPoolExecutor;
+import java.util.concurrent.ThreadPoolExecutor;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Supplier;
+import java.util.stream.Collectors;
+import javax.management.JMException;
+import javax.management.MBeanServer;
+import javax.management.MalformedObjectNameException;
+import javax.management.ObjectName;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Keeps a node's MBeans registered. All work is on one thread of its own, so neither start-up nor the log waits for the
+ * MBean server or for a listener.
+ */
+public final class JmxAgent implements AutoCloseable {
+
+    static final String DOMAIN = "io.quorate";
+
+    private static final Logger LOG = LoggerFactory.getLogger(JmxAgent.class);
+    private static final Duration REFRESH = Duration.ofSeconds(2);
+
+    private interface Task {
+        void run() throws JMException;
+    }
+
+    private final Supplier<MBeanServer> server;
+    private final Ports ports;
+    private final Supplier<Thresholds> thresholds;
+    private final JmxOperations operations;
+    private final Notifications notifications = new Notifications();
+    private final Map<String, ObjectName> clusters = new HashMap<>();
+    private final List<ObjectName> fixed = new ArrayList<>();
+    private final ReadModel.Subscription subscription;
+    private final ScheduledExecutorService thread = new ScheduledThreadPoolExecutor(
+            1,
+            task -> {
+                Thread created = new Thread(task, "quorate-jmx");
+                created.setDaemon(true);
+                return created;
+            },
+            new ThreadPoolExecutor.DiscardPolicy());
+
+    /** Tells further nodes in the same JVM from the first. */
+    private String suffix = "";
+
+    public JmxAgent(
+            Supplier<MBeanServer> server, Ports ports, Supplier<Thresholds> thresholds, JmxOperations operations) {
+        this.server = server;
+        this.ports = ports;
+        this.thresholds = thresholds;
+        this.operations = operations;
+        thread.execute(logged(this::registerNode));
+        var unused = thread.scheduleWithFixedDelay(
+                logged(this::refreshClusters), 0, REFRESH.toMillis(), TimeUnit.MILLISECONDS);
+        subscription = ports.readModel()
+                .subscribe(new NewEvents(
+                        ports.readModel(),
+                        event -> thread.execute(logged(() -> notifications.publish(name("Node"), event)))));
+    }
+
+    private void registerNode() throws JMException {
+        synchronized (JmxAgent.class) {
+            for (int instance = 2; server.get().isRegistered(name("Node")); instance++) {
+                suffix = ",instance=" + instance;
+            }
+            fixed.add(register(
+                    "Node",
+                    new NamedBean(new NodeBean(ports.readModel(), operations), NodeMXBean.class, notifications)));
+        }
+        if (ports.seat().isPresent()) {
+            fixed.add(
+                    0, register("Raft", new NamedBean(new RaftBean(ports.seat().get(), operations), RaftMXBean.class)));
+        }
+    }
+
+    private void refreshClusters() throws JMException {
+        Set<String> aliases = ClusterFigures.clusters(ports.readModel().view()).stream()
+                .map(ClusterView::alias)
+                .collect(Collectors.toSet());
+        keepOnly(aliases);
+        for (String alias : aliases) {
+            if (!clusters.containsKey(alias)) {
+                String value = alias.matches("[\\w.-]+") ? alias : ObjectName.quote(alias);
+                clusters.put(
+                        alias,
+                        register(
+                                "Cluster,name=" + value,
+                                new NamedBean(
+                                        new ClusterBean(alias, ports, thresholds, operations), ClusterMXBean.class)));
+            }
+        }
+    }
+
+    private void keepOnly(Set<String> aliases) throws JMException {
+        for (String alias : List.copyOf(clusters.keySet())) {
+            if (!aliases.contains(alias)) {
+                server.get().unregisterMBean(clusters.remove(alias));
+            }
+        }
+    }
+
+    private ObjectName register(String type, NamedBean bean) throws JMException {
+        return server.get().registerMBean(bean, name(type)).getObjectName();
+    }
+
+    private ObjectName name(String type) throws MalformedObjectNameException {
+        return new ObjectName(DOMAIN + ":type=" + type + suffix);
+    }
+
+    private static Runnable logged(Task task) {
+        return () -> {
+            try {
+                task.run();
+            } catch (JMException | RuntimeException e) {
+                LOG.warn("Failed to update the MBeans: {}", e.toString(), e);
+            }
+        };
+    }
+
+    /** The Node bean goes last, since its name reserves the suffix. */
+    @Override
+    public void close() {
+        subscription.close();
+        thread.execute(logged(() -> {
+            thread.shutdown();
+            keepOnly(Set.of());
+            for (ObjectName name : fixed) {
+                server.get().unregisterMBean(name);
+            }
+        }));
+    }
+}

@@ -1,0 +1,137 @@
+package io.quorate.jmx;
+
+import io.quorate.model.InstanceKey;
+import io.quorate.service.Acknowledgements;
+import io.quorate.service.Failures;
+import io.quorate.service.Membership;
+import io.quorate.service.Services;
+import io.quorate.service.port.LocalMember;
+import java.time.Duration;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
+import java.util.function.BooleanSupplier;
+import java.util.function.Function;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/** Calls the service layer and waits for the result. Failures are thrown as JDK exceptions, which every client can read. */
+public final class JmxOperations {
+
+    private static final Duration TIMEOUT = Duration.ofSeconds(30);
+
+    private final Supplier<Services> services;
+    private final BooleanSupplier isReadOnly;
+
+    /** Both can change with a reload. */
+    public JmxOperations(Supplier<Services> services, BooleanSupplier isReadOnly) {
+        this.services = services;
+        this.isReadOnly = isReadOnly;
+    }
+
+    void setRecoveriesEnabled(boolean isEnabled) {
+        String verb = isEnabled ? "enable" : "disable";
+        call(service -> service.audited(
+                verb + "-global-recoveries",
+                Optional.empty(),
+                RemoteAccess.caller(),
+                "Recoveries " + verb + "d",
+                by -> service.recoveries().setEnabled(by, isEnabled)));
+    }
+
+    void acknowledgeRecovery(String uid, String comment) {
+        Acknowledgements.Note note = note(comment);
+        require("uid", uid);
+        call(service -> service.audited(
+                "ack-recovery",
+                Optional.empty(),
+                RemoteAccess.caller(),
+                "Acknowledged recovery " + uid,
+                by -> service.acknowledgements().recovery(by, uid, note)));
+    }
+
+    void acknowledgeCluster(String alias, String comment) {
+        Acknowledgements.Note note = note(comment);
+        call(service -> service.audited(
+                "ack-recovery",
+                Optional.empty(),
+                RemoteAccess.caller(),
+                "Acknowledged the recoveries of " + alias,
+                by -> service.acknowledgements().cluster(by, alias, note)));
+    }
+
+    void beginDowntime(String server, String reason, int minutes) {
+        require("reason", reason);
+        if (minutes <= 0) {
+            throw new IllegalArgumentException("minutes must be at least 1");
+        }
+        InstanceKey key = key(server);
+        String user = RemoteAccess.caller();
+        call(service -> service.audited(
+                "begin-downtime",
+                Optional.of(key),
+                user,
+                "Downtime begun: " + reason,
+                by -> service.downtimes()
+                        .begin(by, key, service.downtimes().period(user, reason, Duration.ofMinutes(minutes)))));
+    }
+
+    void endDowntime(String server) {
+        InstanceKey key = key(server);
+        call(service -> service.audited(
+                "end-downtime",
+                Optional.of(key),
+                RemoteAccess.caller(),
+                "Downtime ended",
+                by -> service.downtimes().end(by, key)));
+    }
+
+    String transferLeadership(LocalMember local, @Nullable String member) {
+        Optional<String> target = Optional.ofNullable(member).filter(name -> !name.isBlank());
+        return call(service -> service.audited(
+                "raft-yield",
+                Optional.empty(),
+                RemoteAccess.caller(),
+                "Leadership transferred",
+                by -> new Membership(local).transfer(target)));
+    }
+
+    private InstanceKey key(String server) {
+        require("server", server);
+        return call(service -> service.fleet().key(server));
+    }
+
+    private static Acknowledgements.Note note(String comment) {
+        require("comment", comment);
+        return new Acknowledgements.Note(RemoteAccess.caller(), comment);
+    }
+
+    private static void require(String name, @Nullable String value) {
+        if (value == null || value.isBlank()) {
+            throw new IllegalArgumentException(name + " is required");
+        }
+    }
+
+    private <T> T call(Function<Services, CompletionStage<T>> operation) {
+        if (isReadOnly.getAsBoolean()) {
+            throw new SecurityException("This node refuses changes, because ReadOnly is set");
+        }
+        try {
+            return operation.apply(services.get()).toCompletableFuture().get(TIMEOUT.toSeconds(), TimeUnit.SECONDS);
+        } catch (ExecutionException e) {
+            throw new IllegalStateException(Failures.sentence(Objects.requireNonNullElse(e.getCause(), e)));
+        } catch (RuntimeException e) {
+            // Without the cause, whose class the client does not have.
+            throw new IllegalStateException(Failures.sentence(e));
+        } catch (TimeoutException e) {
+            throw new IllegalStateException(
+                    "No result within " + TIMEOUT.toSeconds() + " s; the change may still take effect", e);
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+            throw new IllegalStateException("Interrupted; the change may still take effect", e);
+        }
+    }
+}

@@ -1,0 +1,102 @@
+package io.quorate.jmx;
+
+import io.quorate.metrics.ClusterFigures;
+import io.quorate.model.RecoveryRecord;
+import io.quorate.readmodel.ReadModel;
+import org.jspecify.annotations.Nullable;
+
+/** Reads the node from the read model. */
+record NodeBean(ReadModel model, JmxOperations operations) implements NodeMXBean {
+
+    @Override
+    public String getHostname() {
+        return model.node().hostname();
+    }
+
+    @Override
+    public String getVersion() {
+        return model.node().version();
+    }
+
+    @Override
+    public String getStartedAt() {
+        return model.node().startedAt().toString();
+    }
+
+    @Override
+    public boolean isHealthy() {
+        return model.node().isHealthy();
+    }
+
+    @Override
+    public @Nullable String getProblem() {
+        return model.node().trouble().orElse(null);
+    }
+
+    @Override
+    public boolean isLeader() {
+        return model.leadership().isLeader();
+    }
+
+    @Override
+    public @Nullable String getLeaderName() {
+        return model.leadership().leader().orElse(null);
+    }
+
+    @Override
+    public boolean isRecoveriesEnabled() {
+        return !model.state().recoveries().areDisabled();
+    }
+
+    @Override
+    public int getClusterCount() {
+        return ClusterFigures.clusters(model.view()).size();
+    }
+
+    @Override
+    public int getServerCount() {
+        return model.view().keys().size();
+    }
+
+    @Override
+    public long getProbeCount() {
+        return model.probes().attempts();
+    }
+
+    @Override
+    public long getFailedProbeCount() {
+        return model.probes().failures();
+    }
+
+    @Override
+    public long getRunningRecoveryCount() {
+        return model.state().recoveries().recoveries().stream()
+                .filter(RecoveryRecord::isRunning)
+                .count();
+    }
+
+    @Override
+    public void enableRecoveries() {
+        operations.setRecoveriesEnabled(true);
+    }
+
+    @Override
+    public void disableRecoveries() {
+        operations.setRecoveriesEnabled(false);
+    }
+
+    @Override
+    public void acknowledgeRecovery(String uid, String comment) {
+        operations.acknowledgeRecovery(uid, comment);
+    }
+
+    @Override
+    public void beginDowntime(String server, String reason, int minutes) {
+        operations.beginDowntime(server, reason, minutes);
+    }
+
+    @Override
+    public void endDowntime(String server) {
+        operations.endDowntime(server);
+    }
+}

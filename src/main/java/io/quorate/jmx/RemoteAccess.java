@@ -1,0 +1,65 @@
+package io.quorate.jmx;
+
+import java.lang.management.ManagementFactory;
+import java.lang.reflect.InvocationHandler;
+import java.lang.reflect.InvocationTargetException;
+import java.lang.reflect.Method;
+import java.lang.reflect.Proxy;
+import java.util.Set;
+import java.util.regex.Pattern;
+import javax.management.MBeanServer;
+import javax.management.ObjectName;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Limits remote clients to reading and to Quorate's own operations. The JVM's and Akka's operations could load code, dump
+ * the heap with its passwords, or down a member without an audit record.
+ */
+record RemoteAccess(MBeanServer server, String user, boolean isReadOnly) implements InvocationHandler {
+
+    private static final ThreadLocal<String> CALLER = ThreadLocal.withInitial(() -> "jmx");
+    private static final Pattern READS =
+            Pattern.compile("(get|query|is).*|(add|remove)NotificationListener|equals|hashCode|toString");
+
+    /** What JConsole's Threads tab calls. */
+    private static final Set<String> THREAD_READS =
+            Set.of("getThreadInfo", "dumpAllThreads", "findDeadlockedThreads", "findMonitorDeadlockedThreads");
+
+    /** The name of the current caller, for the audit log. */
+    static String caller() {
+        return CALLER.get();
+    }
+
+    MBeanServer guarded() {
+        return (MBeanServer)
+                Proxy.newProxyInstance(RemoteAccess.class.getClassLoader(), new Class<?>[] {MBeanServer.class}, this);
+    }
+
+    @Override
+    public @Nullable Object invoke(Object proxy, Method method, Object[] arguments) throws Throwable {
+        boolean isAllowed = method.getName().equals("invoke")
+                ? mayInvoke((ObjectName) arguments[0], (String) arguments[1])
+                : READS.matcher(method.getName()).matches();
+        if (!isAllowed) {
+            throw new SecurityException(
+                    isReadOnly
+                            ? "Remote JMX is read-only, because JmxReadOnly is set"
+                            : "Remote JMX permits only reads and the operations under io.quorate; attach locally for the others");
+        }
+        CALLER.set("jmx:" + user);
+        try {
+            return method.invoke(server, arguments);
+        } catch (InvocationTargetException e) {
+            throw e.getTargetException();
+        } finally {
+            CALLER.remove();
+        }
+    }
+
+    private boolean mayInvoke(ObjectName name, String operation) {
+        return name.getDomain().equals(JmxAgent.DOMAIN)
+                ? !isReadOnly
+                : (name.getCanonicalName().equals(ManagementFactory.THREAD_MXBEAN_NAME)
+                        && THREAD_READS.contains(operation));
+    }
+}

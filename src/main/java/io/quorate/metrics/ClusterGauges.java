@@ -1,0 +1,166 @@
+package io.quorate.metrics;
+
+import io.quorate.analysis.Diagnosis;
+import io.quorate.analysis.DiagnosisCode;
+import io.quorate.api.FleetClusterJson;
+import io.quorate.api.v2.ReadinessDocument.ReadinessSummary;
+import io.quorate.model.Member;
+import io.quorate.model.RecoveryRecord;
+import io.quorate.model.Thresholds;
+import io.quorate.readmodel.ClusterView;
+import io.quorate.readmodel.FleetView;
+import io.quorate.recovery.plan.outlook.Readiness;
+import java.time.Instant;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.stream.Collectors;
+
+/** Sets the series of each cluster, labelled with its alias. */
+final class ClusterGauges {
+
+    private static final List<String> HEALTH = List.of("healthy", "degraded", "failing");
+
+    private final Gauges gauges;
+    private final MetricsSettings settings;
+
+    ClusterGauges(Gauges gauges, MetricsSettings settings) {
+        this.gauges = gauges;
+        this.settings = settings;
+    }
+
+    void update(FleetView view, Map<String, ReadinessSummary> readiness, Instant now) {
+        List<ClusterView> clusters = ClusterFigures.clusters(view);
+        Map<String, List<RecoveryRecord>> recoveries = ClusterFigures.recoveries(view);
+        Thresholds thresholds = settings.thresholds().get();
+        gauges.set("clusters", "Known clusters.", clusters.size());
+        gauges.set("servers", "Known servers.", view.keys().size());
+        for (ClusterView cluster : clusters) {
+            String[] labels = {"cluster", cluster.alias()};
+            gauges.set(
+                    "cluster.health",
+                    "0 healthy, 1 degraded, 2 failing.",
+                    HEALTH.indexOf(FleetClusterJson.health(cluster, thresholds, now)),
+                    labels);
+            servers(cluster, now, labels);
+            diagnoses(cluster);
+            recoveries(recoveries.getOrDefault(cluster.name(), List.of()), labels);
+            Optional.ofNullable(readiness.get(cluster.alias())).ifPresent(summary -> readiness(summary, labels));
+            if (settings.isPerServer()) {
+                cluster.topology()
+                        .members()
+                        .forEach(member -> server(
+                                member,
+                                "cluster",
+                                cluster.alias(),
+                                "server",
+                                member.key().toString()));
+            }
+        }
+    }
+
+    private void servers(ClusterView cluster, Instant now, String... labels) {
+        Optional<Member> primary = cluster.topology().primary();
+        gauges.flag(
+                "cluster.primary.up",
+                "Whether the primary answered its last probe.",
+                primary.filter(Member::isLastCheckValid).isPresent(),
+                labels);
+        cluster.topology().members().stream()
+                .collect(Collectors.groupingBy(member -> state(member, now), Collectors.counting()))
+                .forEach((state, count) -> gauges.set(
+                        "cluster.servers", "Servers by state.", count, "cluster", cluster.alias(), "state", state));
+        new ClusterFigures(cluster)
+                .maxLagSeconds(now)
+                .ifPresent(lag -> gauges.set(
+                        "cluster.replication.lag.seconds", "Highest lag, without configured delays.", lag, labels));
+    }
+
+    private static String state(Member member, Instant now) {
+        if (member.isDowntimedAt(now)) {
+            return "downtimed";
+        }
+        if (!member.isLastCheckValid()) {
+            return "unreachable";
+        }
+        return (member.isReplica() && !member.isReplicating()) ? "not_replicating" : "ok";
+    }
+
+    private void diagnoses(ClusterView cluster) {
+        cluster.diagnoses().stream()
+                .filter(found -> !found.isIgnored() && !found.isSkippable() && found.code() != DiagnosisCode.NO_PROBLEM)
+                .collect(Collectors.groupingBy(Diagnosis::code, Collectors.counting()))
+                .forEach((code, count) -> gauges.set(
+                        "cluster.diagnoses",
+                        "Servers with this analysis code.",
+                        count,
+                        "cluster",
+                        cluster.alias(),
+                        "code",
+                        code.apiName(),
+                        "severity",
+                        Samples.label(code.severity())));
+    }
+
+    private void readiness(ReadinessSummary summary, String... labels) {
+        if (summary.state() != Readiness.State.LEFT_ALONE) {
+            gauges.flag(
+                    "cluster.ready",
+                    "Whether the cluster could fail over.",
+                    summary.state() == Readiness.State.READY,
+                    labels);
+            gauges.set(
+                    "cluster.readiness.warnings",
+                    "Warnings of the readiness check.",
+                    summary.warnings().size(),
+                    labels);
+        }
+    }
+
+    private void recoveries(List<RecoveryRecord> recoveries, String... labels) {
+        List<RecoveryRecord> ended =
+                recoveries.stream().filter(recovery -> !recovery.isRunning()).toList();
+        if (!recoveries.isEmpty()) {
+            gauges.set(
+                    "cluster.running.recoveries", "Recoveries in progress.", recoveries.size() - ended.size(), labels);
+        }
+        if (!ended.isEmpty()) {
+            RecoveryRecord last = ended.get(ended.size() - 1);
+            gauges.set(
+                    "cluster.unacknowledged.recoveries",
+                    "Ended recoveries without an acknowledgement.",
+                    ended.stream()
+                            .filter(recovery -> recovery.acknowledgement().isEmpty())
+                            .count(),
+                    labels);
+            gauges.flag(
+                    "cluster.last.recovery.success",
+                    "Whether the last recovery succeeded.",
+                    ClusterFigures.hasSucceeded(last),
+                    labels);
+            gauges.set(
+                    "cluster.last.recovery.timestamp.seconds",
+                    "When the last recovery ended.",
+                    last.ended().orElseThrow().getEpochSecond(),
+                    labels);
+        }
+    }
+
+    private void server(Member member, String... labels) {
+        gauges.flag("server.up", "Whether the server answered its last probe.", member.isLastCheckValid(), labels);
+        if (member.isLastCheckValid()) {
+            gauges.flag(
+                    "server.read.only",
+                    "The value of read_only.",
+                    member.instance().orElseThrow().isReadOnly(),
+                    labels);
+            if (member.isReplica()) {
+                gauges.flag(
+                        "server.replicating", "Whether both replication threads run.", member.isReplicating(), labels);
+            }
+        }
+        ClusterFigures.lagSeconds(member)
+                .ifPresent(lag -> gauges.set(
+                        "server.replication.lag.seconds", "Lag, including a configured delay.", lag, labels));
+    }
+}

@@ -1,0 +1,64 @@
+package io.quorate.metrics;
+
+import io.micrometer.core.instrument.Gauge;
+import io.micrometer.core.instrument.Meter;
+import io.micrometer.core.instrument.MeterRegistry;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+
+/**
+ * Gauges that are set before each scrape. A series that was not set is removed, so an unknown value or a forgotten
+ * cluster has none. Not thread-safe.
+ */
+final class Gauges {
+
+    private record Series(String name, List<String> labels) {}
+
+    private static final class Cell {
+        private double value;
+        private boolean isSet;
+    }
+
+    private record Registered(Cell cell, Meter meter) {}
+
+    private final MeterRegistry registry;
+    private final Map<Series, Registered> all = new HashMap<>();
+
+    Gauges(MeterRegistry registry) {
+        this.registry = registry;
+    }
+
+    /** @param labels names and values in turn */
+    void set(String name, String help, Number value, String... labels) {
+        Cell cell = all.computeIfAbsent(new Series(name, List.of(labels)), series -> register(name, help, labels))
+                .cell();
+        cell.value = value.doubleValue();
+        cell.isSet = true;
+    }
+
+    void flag(String name, String help, boolean value, String... labels) {
+        set(name, help, value ? 1 : 0, labels);
+    }
+
+    private Registered register(String name, String help, String[] labels) {
+        Cell cell = new Cell();
+        return new Registered(
+                cell,
+                Gauge.builder("quorate." + name, cell, read -> read.value)
+                        .description(help)
+                        .tags(labels)
+                        .register(registry));
+    }
+
+    void removeUnset() {
+        for (var series = all.values().iterator(); series.hasNext(); ) {
+            Registered next = series.next();
+            if (!next.cell().isSet) {
+                registry.remove(next.meter());
+                series.remove();
+            }
+            next.cell().isSet = false;
+        }
+    }
+}

@@ -1,0 +1,68 @@
+package io.quorate.metrics;
+
+import com.codahale.metrics.graphite.Graphite;
+import io.quorate.service.port.Telemetry;
+import java.io.IOException;
+import java.time.Duration;
+import java.time.InstantSource;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Sends orchestrator's metrics to a Graphite plaintext listener, under the paths that orchestrator uses. */
+public final class GraphiteExport {
+
+    private static final Logger LOG = LoggerFactory.getLogger(GraphiteExport.class);
+
+    /** @param prefix of all paths */
+    public record Target(String host, int port, String prefix, Duration interval) {}
+
+    private final Target target;
+    private final Telemetry metrics;
+    private final Executor blocking;
+    private final InstantSource clock;
+    private CompletableFuture<Void> sending = CompletableFuture.completedFuture(null);
+    private volatile boolean isFailing;
+
+    public GraphiteExport(Target target, Telemetry metrics, Executor blocking, InstantSource clock) {
+        this.target = target;
+        this.metrics = metrics;
+        this.blocking = blocking;
+        this.clock = clock;
+    }
+
+    /** Does not block. Skips the round while the previous one still waits for the listener. */
+    public synchronized void export() {
+        if (sending.isDone()) {
+            sending =
+                    metrics.legacyValues().thenAcceptAsync(this::send, blocking).toCompletableFuture();
+        }
+    }
+
+    private void send(Map<String, Long> values) {
+        long now = clock.instant().getEpochSecond();
+        try (Graphite graphite = new Graphite(target.host(), target.port())) {
+            graphite.connect();
+            for (Map.Entry<String, Long> value : values.entrySet()) {
+                String suffix = LegacyValues.GAUGES.contains(value.getKey()) ? ".value" : ".count";
+                graphite.send(
+                        target.prefix() + "." + value.getKey() + suffix,
+                        value.getValue().toString(),
+                        now);
+            }
+            graphite.flush();
+            isFailing = false;
+        } catch (IOException e) {
+            if (!isFailing) {
+                LOG.warn(
+                        "Cannot send metrics to Graphite at {}:{} ({}); check GraphiteAddr. The export is retried at each interval.",
+                        target.host(),
+                        target.port(),
+                        e.toString());
+            }
+            isFailing = true;
+        }
+    }
+}

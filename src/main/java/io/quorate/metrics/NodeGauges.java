@@ -1,0 +1,100 @@
+package io.quorate.metrics;
+
+import io.quorate.log.GroupStatus;
+import io.quorate.log.Leadership;
+import io.quorate.log.StoreQuota;
+import io.quorate.log.StoreUsage;
+import io.quorate.readmodel.NodeFacts;
+import io.quorate.readmodel.PublishingFacts;
+import io.quorate.service.port.Ports;
+import io.quorate.statemachine.ClusterState;
+
+/** Sets the series of the node itself: health, store, publishing and Raft. */
+final class NodeGauges {
+
+    private final Gauges gauges;
+    private final Ports ports;
+    private final StoreQuota quota;
+
+    NodeGauges(Gauges gauges, Ports ports, StoreQuota quota) {
+        this.gauges = gauges;
+        this.ports = ports;
+        this.quota = quota;
+    }
+
+    void update() {
+        NodeFacts node = ports.readModel().node();
+        Leadership leadership = ports.readModel().leadership();
+        ClusterState state = ports.readModel().state();
+        gauges.set("node.version", "Always 1.", 1, "version", node.version());
+        gauges.flag("node.healthy", "Whether the node passes its health check.", node.isHealthy());
+        gauges.flag("node.leader", "Whether this node is the leader.", leadership.isLeader());
+        gauges.flag(
+                "node.has.leader",
+                "Whether this node knows a leader.",
+                leadership.leader().isPresent());
+        gauges.flag(
+                "recoveries.enabled",
+                "The global recovery switch.",
+                !state.recoveries().areDisabled());
+        for (StoreUsage usage : StoreUsage.of(state, quota)) {
+            gauges.set("store.used.bytes", "Size of the replicated state.", usage.usedBytes(), "part", usage.part());
+            gauges.set(
+                    "store.quota.bytes", "Size at which writes are refused.", usage.quotaBytes(), "part", usage.part());
+        }
+        node.stores().forEach(this::publishing);
+        ports.seat().ifPresent(seat -> raft(seat.group().status(), leadership.isLeader()));
+    }
+
+    private void publishing(PublishingFacts store) {
+        String[] labels = {"store", store.store()};
+        gauges.set("kv.pending.entries", "Entries not yet written to the store.", store.pending(), labels);
+        gauges.flag(
+                "kv.failing",
+                "Whether writes to the store fail.",
+                store.failingSince().isPresent(),
+                labels);
+        store.lastWritten()
+                .ifPresent(at -> gauges.set(
+                        "kv.last.success.timestamp.seconds",
+                        "When the store was last up to date.",
+                        at.getEpochSecond(),
+                        labels));
+    }
+
+    private void raft(GroupStatus status, boolean isLeader) {
+        gauges.set("raft.term", "The current term.", status.term());
+        gauges.set("raft.last.index", "The last index in the log.", status.lastIndex());
+        gauges.set("raft.commit.index", "The highest committed index.", status.commitIndex());
+        gauges.set("raft.applied.index", "The highest applied index.", status.appliedIndex());
+        gauges.set("raft.snapshot.index", "The index of the last snapshot.", status.snapshotIndex());
+        gauges.set("raft.pending.proposals", "Proposals not yet applied.", status.pendingProposals());
+        gauges.set(
+                "raft.voters",
+                "Voting members.",
+                status.members().stream()
+                        .filter(GroupStatus.MemberStatus::voter)
+                        .count());
+        status.disk()
+                .flatMap(GroupStatus.Disk::lastAppend)
+                .ifPresent(took -> gauges.set(
+                        "raft.last.append.seconds", "Duration of the last log write.", took.toNanos() / 1e9));
+        if (isLeader) {
+            for (GroupStatus.MemberStatus member : status.members()) {
+                gauges.flag(
+                        "raft.member.up",
+                        "Whether the member answers the leader.",
+                        member.active(),
+                        "member",
+                        member.id());
+                member.matchIndex()
+                        .ifPresent(match -> gauges.set(
+                                "raft.member.lag.entries",
+                                "Log entries that the member lacks.",
+                                Math.max(0, status.lastIndex() - match),
+                                "member",
+                                member.id()));
+            }
+        }
+    }
+}

@@ -1,0 +1,58 @@
+package io.quorate.metrics;
+
+import io.quorate.api.v2.ReadinessDocument.ReadinessSummary;
+import io.quorate.readmodel.FleetView;
+import io.quorate.service.port.Ports;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
+import java.util.concurrent.TimeUnit;
+import java.util.stream.Collectors;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Readiness plans a failover for every cluster, which costs more than the rest of a scrape. It is therefore refreshed in
+ * the background, and less often in a large fleet. One thread reads.
+ */
+final class ReadinessCache {
+
+    private static final Duration AGE_PER_SERVER = Duration.ofMillis(60);
+    private static final int SERVERS_AT_MAX_AGE = 1_000;
+    private static final Duration WAIT = Duration.ofMillis(20);
+
+    private final Ports ports;
+    private final Executor background;
+    private CompletableFuture<Map<String, ReadinessSummary>> refresh = CompletableFuture.completedFuture(Map.of());
+    private Map<String, ReadinessSummary> known = Map.of();
+    private Instant due = Instant.MIN;
+
+    ReadinessCache(Ports ports, Executor background) {
+        this.ports = ports;
+        this.background = background;
+    }
+
+    Map<String, ReadinessSummary> byAlias(FleetView view, Instant now) {
+        known = refresh.getNow(known);
+        if (refresh.isDone() && !now.isBefore(due)) {
+            due = now.plus(AGE_PER_SERVER.multipliedBy(Math.min(view.keys().size(), SERVERS_AT_MAX_AGE)));
+            refresh = CompletableFuture.supplyAsync(() -> compute(view), background);
+            known = refresh.copy()
+                    .completeOnTimeout(known, WAIT.toMillis(), TimeUnit.MILLISECONDS)
+                    .join();
+        }
+        return known;
+    }
+
+    private Map<String, ReadinessSummary> compute(FleetView view) {
+        try {
+            return ports.recovery().foresight().readiness(view).clusters().stream()
+                    .collect(Collectors.toMap(ReadinessSummary::alias, summary -> summary, (worse, better) -> worse));
+        } catch (RuntimeException e) {
+            LoggerFactory.getLogger(ReadinessCache.class)
+                    .warn("The readiness check failed; its metrics are omitted", e);
+            return Map.of();
+        }
+    }
+}

@@ -1,0 +1,82 @@
+package io.quorate.metrics;
+
+import io.quorate.model.Observation;
+import java.time.Duration;
+import java.util.List;
+import java.util.Locale;
+import java.util.Queue;
+import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Consumer;
+
+/**
+ * Measurements on their way to the registry. Adding one takes no lock and loads no Micrometer class. The queue is drained
+ * by each export, and in the background whenever a batch is full. Thread-safe.
+ */
+public final class Samples {
+
+    static final int BATCH = 1024;
+
+    /** Samples beyond this are dropped, should the draining thread fall behind. */
+    static final int CAPACITY = 64 * BATCH;
+
+    /** @param labels the values for the labels of the meter */
+    record Sample(EventMeter meter, long nanos, List<String> labels) {}
+
+    private final Queue<Sample> queue = new ConcurrentLinkedQueue<>();
+    private final AtomicInteger size = new AtomicInteger();
+    private volatile Runnable onBatch = () -> {};
+
+    /** A probe that ended, or a failed ping. */
+    public void probed(Observation observation) {
+        if (observation.lastAttempted().isEmpty() || observation.lastChecked().isEmpty()) {
+            return;
+        }
+        Duration took = Duration.between(
+                observation.lastAttempted().get(), observation.lastChecked().get());
+        // Negative for a probe that is reported as overdue while it still runs.
+        if (!took.isNegative()) {
+            add(
+                    EventMeter.PROBE,
+                    took.toNanos(),
+                    observation.failure().map(failure -> label(failure.kind())).orElse("success"));
+        }
+    }
+
+    public void phaseEnded(String phase, Duration took) {
+        add(EventMeter.PHASE, took.toNanos(), phase.toLowerCase(Locale.ROOT));
+    }
+
+    public void hookEnded(String point, boolean isSuccess, Duration took) {
+        add(EventMeter.HOOK, took.toNanos(), point, result(isSuccess));
+    }
+
+    void add(EventMeter meter, long nanos, String... labels) {
+        if (size.get() < CAPACITY) {
+            int waiting = size.incrementAndGet();
+            queue.add(new Sample(meter, nanos, List.of(labels)));
+            if (waiting % BATCH == 0) {
+                onBatch.run();
+            }
+        }
+    }
+
+    void onBatch(Runnable listener) {
+        onBatch = listener;
+    }
+
+    void drain(Consumer<Sample> target) {
+        for (Sample sample = queue.poll(); sample != null; sample = queue.poll()) {
+            size.decrementAndGet();
+            target.accept(sample);
+        }
+    }
+
+    static String label(Enum<?> value) {
+        return value.name().toLowerCase(Locale.ROOT);
+    }
+
+    static String result(boolean isSuccess) {
+        return isSuccess ? "success" : "failure";
+    }
+}

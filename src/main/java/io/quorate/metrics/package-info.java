@@ -1,0 +1,12 @@
+/**
+ * The Micrometer registry and its exports: Prometheus, Graphite and orchestrator's {@code /debug/metrics}.
+ *
+ * <p>No other package uses Micrometer. Probes, recoveries and requests only add a sample to a queue, and gauges are read
+ * from the published view at each scrape, so metrics cannot hold up a failover.
+ *
+ * <p>Read {@link io.quorate.metrics.NodeMetrics} first.
+ */
+@NullMarked
+package io.quorate.metrics;
+
+import org.jspecify.annotations.NullMarked;

@@ -1,0 +1,41 @@
+package io.quorate.app.process;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import ch.qos.logback.classic.Logger;
+import ch.qos.logback.classic.LoggerContext;
+import java.io.IOException;
+import java.net.DatagramPacket;
+import java.net.DatagramSocket;
+import java.net.InetAddress;
+import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+
+class SyslogAppenderTest {
+
+    @Test
+    void sendsEachLineWithThePriorityOfItsLevel() throws IOException {
+        try (DatagramSocket daemon = new DatagramSocket(0, InetAddress.getLoopbackAddress())) {
+            daemon.setSoTimeout(60_000);
+            Logger logger = new LoggerContext().getLogger("test");
+            Runnable remove = SyslogAppender.install(
+                    logger, List.of("logger", "-d", "-n", "127.0.0.1", "-P", "" + daemon.getLocalPort()));
+            logger.debug("hidden");
+            logger.info("two\nlines");
+            logger.error("broken");
+            remove.run();
+
+            List<String> received = new ArrayList<>();
+            while (received.size() < 2) {
+                DatagramPacket packet = new DatagramPacket(new byte[2048], 2048);
+                daemon.receive(packet);
+                received.add(new String(packet.getData(), 0, packet.getLength(), StandardCharsets.UTF_8));
+            }
+            assertThat(received)
+                    .anyMatch(line -> line.matches("<14>.* quorate.*two.+lines"))
+                    .anyMatch(line -> line.matches("<11>.*broken"));
+        }
+    }
+}

@@ -1,0 +1,173 @@
+package io.quorate.bench;
+
+import io.quorate.analysis.AnalysisSettings;
+import io.quorate.cluster.PlainHttp;
+import io.quorate.http.Settings;
+import io.quorate.http.TestNode;
+import io.quorate.http.server.HttpServer;
+import io.quorate.log.StoreQuota;
+import io.quorate.metrics.MetricsSettings;
+import io.quorate.metrics.NodeMetrics;
+import io.quorate.metrics.Samples;
+import io.quorate.model.InstanceKey;
+import io.quorate.model.Observation;
+import io.quorate.model.Topology;
+import io.quorate.mysql.ServerGateway;
+import io.quorate.readiness.LiveReadiness;
+import io.quorate.readiness.NamedFilters;
+import io.quorate.readmodel.LiveReadModel;
+import io.quorate.recovery.plan.outlook.Outlooks;
+import io.quorate.recovery.plan.outlook.Scenes;
+import io.quorate.sandbox.Sandbox;
+import io.quorate.sandbox.ServerDistribution;
+import io.quorate.service.port.Ports;
+import io.quorate.service.port.ReadinessQueries;
+import io.quorate.service.port.RecoveryCommands;
+import java.io.IOException;
+import java.lang.management.ManagementFactory;
+import java.time.Duration;
+import java.time.Instant;
+import java.time.InstantSource;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.locks.LockSupport;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+
+/**
+ * Scrape time and the CPU time of metrics, for generated clusters of ten servers. The reference load is the fleet's probe
+ * rate against one real server, each probe followed by a publication of its cluster. It omits pings, analysis and actors,
+ * so the share in a real node is lower.
+ *
+ * <p>Arguments: servers (1000), seconds of the CPU measurement (60).
+ */
+public final class MetricsBench {
+
+    private static final Duration POLL = Duration.ofSeconds(5);
+    private static final int SCRAPE_SECONDS = 15;
+
+    private MetricsBench() {}
+
+    public static void main(String[] args) throws Exception {
+        int servers = args.length > 0 ? Integer.parseInt(args[0]) : 1000;
+        int seconds = args.length > 1 ? Integer.parseInt(args[1]) : 60;
+        Report.begin("Metrics of " + servers + " servers");
+        ExecutorService background =
+                Executors.newSingleThreadExecutor(task -> new Thread(task, "quorate-metrics-readiness"));
+        try (TestNode node = new TestNode()) {
+            node.readModel.view().clusters().forEach(cluster -> node.readModel.withdraw(cluster.name()));
+            List<Topology> fleet = IntStream.range(0, servers / FleetServer.CLUSTER_SIZE)
+                    .mapToObj(FleetServer::cluster)
+                    .toList();
+            fleet.forEach(node.readModel::publish);
+            Ports ports = ports(node);
+            for (boolean isPerServer : List.of(true, false)) {
+                Samples samples = new Samples();
+                NodeMetrics metrics = new NodeMetrics(
+                        new MetricsSettings(
+                                true, isPerServer, POLL, StoreQuota.configured(0), Settings.onLoopback(0)::thresholds),
+                        ports,
+                        samples,
+                        background);
+                HttpServer server =
+                        TestNode.await(HttpServer.start(node.system, Settings.onLoopback(0), ports, metrics));
+                try (PlainHttp http = new PlainHttp(server.address(), Duration.ofSeconds(30))) {
+                    scrapeTime(http, isPerServer ? "with per-server series" : "default");
+                    if (!isPerServer) {
+                        cpu(http, samples, node.readModel, fleet, seconds);
+                    }
+                }
+            }
+        } finally {
+            background.shutdown();
+        }
+    }
+
+    /** With a running clock, and recovery enabled so that readiness plans each failover. */
+    private static Ports ports(TestNode node) {
+        ReadinessQueries readiness = new LiveReadiness(
+                node.readModel,
+                cluster -> new Outlooks.Rules(Scenes.EVERYWHERE, AnalysisSettings.DEFAULT),
+                () -> new NamedFilters(Map.of(), Map.of(), Map.of()),
+                node.ports.clock());
+        RecoveryCommands recovery = new RecoveryCommands() {
+            @Override
+            public ReadinessQueries foresight() {
+                return readiness;
+            }
+
+            @Override
+            public CompletionStage<Recovered> recover(
+                    InstanceKey failed, Optional<InstanceKey> candidate, boolean skipHooks) {
+                throw new UnsupportedOperationException();
+            }
+        };
+        return new Ports(
+                node.readModel,
+                node.log,
+                node.ports.discovery(),
+                recovery,
+                node.ports.hostNames(),
+                InstantSource.system());
+    }
+
+    private static void scrapeTime(PlainHttp http, String name) throws IOException {
+        double[] millis = new double[51];
+        for (int i = 0; i < millis.length; i++) {
+            long began = System.nanoTime();
+            http.get("/metrics");
+            millis[i] = (System.nanoTime() - began) / 1e6;
+        }
+        Report.line(
+                "%s: %d series, first scrape %.0f ms, then %s ms",
+                name,
+                http.get("/metrics")
+                        .body()
+                        .lines()
+                        .filter(line -> !line.startsWith("#"))
+                        .count(),
+                millis[0],
+                new Series(Arrays.copyOfRange(millis, 1, millis.length)).summary("%.1f"));
+    }
+
+    private static void cpu(PlainHttp http, Samples samples, LiveReadModel readModel, List<Topology> fleet, int seconds)
+            throws Exception {
+        int rate = fleet.size() * FleetServer.CLUSTER_SIZE / (int) POLL.toSeconds();
+        try (Sandbox sandbox = Sandbox.open(message -> {});
+                ServerGateway gateway = ProbeBench.gateways()
+                        .forProbing(sandbox.start(ServerDistribution.MYSQL_8_0).key())) {
+            long all = cpuNanos("");
+            long own = cpuNanos("quorate-metrics");
+            long start = System.nanoTime();
+            for (int probe = 1; probe <= rate * seconds; probe++) {
+                LockSupport.parkNanos(start + probe * 1_000_000_000L / rate - System.nanoTime());
+                Instant began = Instant.now();
+                samples.probed(Observation.unprobed(gateway.key()).seen(gateway.probe(), began, Instant.now()));
+                readModel.publish(fleet.get(probe % fleet.size()));
+                if (probe % (rate * SCRAPE_SECONDS) == 0) {
+                    http.get("/metrics");
+                }
+            }
+            Waiting.pause(Duration.ofSeconds(2)); // lets the last readiness check finish
+            double metrics = (cpuNanos("quorate-metrics") - own) / 1e6 / seconds;
+            double total = (cpuNanos("") - all) / 1e6 / seconds;
+            Report.line(
+                    "%d probes/s, a scrape every %d s: metrics use %.2f of %.1f ms CPU per second (%.1f%%)",
+                    rate, SCRAPE_SECONDS, metrics, total, 100 * metrics / total);
+        }
+    }
+
+    /** Of Java threads, so without the compiler and the garbage collector. */
+    private static long cpuNanos(String threadPrefix) {
+        var threads = ManagementFactory.getThreadMXBean();
+        return Stream.of(threads.dumpAllThreads(false, false, 0))
+                .filter(thread -> thread.getThreadName().startsWith(threadPrefix))
+                .mapToLong(thread -> threads.getThreadCpuTime(thread.getThreadId()))
+                .sum();
+    }
+}

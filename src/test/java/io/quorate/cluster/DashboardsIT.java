@@ -1,0 +1,280 @@
+package io.quorate.cluster;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+import static org.junit.jupiter.api.Assertions.assertAll;
+
+import com.fasterxml.jackson.databind.ObjectMapper;
+import io.quorate.cli.top.TmuxConsole;
+import io.quorate.client.ScriptedNode;
+import io.quorate.jmx.JmxClient;
+import io.quorate.metrics.Prometheus;
+import io.quorate.sandbox.SandboxTopology;
+import io.quorate.sandbox.ServerDistribution;
+import io.quorate.sandbox.TestServers;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.function.Predicate;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+import javax.management.MBeanAttributeInfo;
+import javax.management.Notification;
+import javax.management.ObjectName;
+import javax.management.openmbean.CompositeData;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.MethodOrderer;
+import org.junit.jupiter.api.Order;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.TestMethodOrder;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Prometheus, a JMX client and the console in tmux watch three node processes through one failover. The tests run in order. */
+@TestMethodOrder(MethodOrderer.OrderAnnotation.class)
+class DashboardsIT {
+
+    private static final String SHOP = "Cluster,name=shop";
+    private static final List<Notification> NOTIFICATIONS = new CopyOnWriteArrayList<>();
+    private static final List<AutoCloseable> STARTED = new ArrayList<>();
+
+    @TempDir
+    private static Path folder;
+
+    private static SandboxTopology servers;
+    private static NodeGroup group;
+    private static Prometheus prometheus;
+    private static TmuxConsole console;
+    private static JmxClient jmx;
+
+    @BeforeAll
+    static void start() throws Exception {
+        servers = started(TestServers.lend(
+                        TestServers.topology(ServerDistribution.MYSQL_8_0).replicas(2)))
+                .servers();
+        ScriptedNode failingConsul = started(new ScriptedNode());
+        NodeOptions options = NodeOptions.classes()
+                .with("MySQLTopologyUser", "\"quorate\"")
+                .with("MySQLTopologyPassword", "\"quorate\"")
+                .with("MySQLHostnameResolveMethod", "\"none\"")
+                .with("InstancePollSeconds", "1")
+                .with(
+                        "DiscoverySeeds",
+                        NodeFile.list(List.of(servers.primary().key().toString())))
+                .with("DetectClusterAliasQuery", "\"SELECT 'shop'\"")
+                .with("RecoverMasterClusterFilters", "[\"*\"]")
+                .with(
+                        "PreFailoverProcesses",
+                        NodeFile.list(
+                                List.of("for i in $(seq 600); do [ -e " + folder + "/go ] && break; sleep 0.2; done")))
+                .with("ConsulAddress", NodeFile.text(failingConsul.address().substring("http://".length())))
+                .with("PrometheusPerServer", "true")
+                .with("JmxListenAddress", "\"127.0.0.1:0\"")
+                .with("JmxUser", "\"dba\"")
+                .with("JmxPassword", "\"jmx-secret\"");
+        group = started(NodeGroup.of(started(new LoopbackNetwork(3)), options));
+        prometheus = started(new Prometheus(
+                folder, group.nodes().stream().map(DashboardsIT::address).toList()));
+        group.start();
+        console = started(new TmuxConsole(folder, "QUORATE_API=http://" + address(group.leader())));
+        Matcher port = Pattern.compile("Remote JMX listens on \\S+:(\\d+)")
+                .matcher(group.aFollower().said());
+        assertThat(port.find()).isTrue();
+        jmx = new JmxClient(Integer.parseInt(port.group(1)), "dba", "jmx-secret");
+        await().atMost(Duration.ofSeconds(60))
+                .ignoreExceptions()
+                .until(() -> jmx.get(SHOP, "ServerCount").equals(3));
+        jmx.server()
+                .addNotificationListener(
+                        JmxClient.name("Node"),
+                        (notification, handback) -> NOTIFICATIONS.add(notification),
+                        null,
+                        null);
+    }
+
+    private static <T extends AutoCloseable> T started(T part) {
+        STARTED.add(0, part);
+        return part;
+    }
+
+    @AfterAll
+    static void stop() {
+        assertAll(STARTED.stream().map(part -> part::close));
+    }
+
+    private static String address(ClusterNode node) {
+        return node.http().getAddress().getHostAddress() + ":" + node.http().getPort();
+    }
+
+    private static void awaitOnEveryNode(String path, Predicate<String> body) {
+        group.await(
+                path,
+                () -> group.nodes().stream()
+                        .allMatch(node -> node.get(path)
+                                .filter(answer -> answer.isOk() && body.test(answer.body()))
+                                .isPresent()));
+    }
+
+    private static Object awaitNotification(String type, String field) {
+        group.await(
+                type,
+                () -> NOTIFICATIONS.stream().anyMatch(sent -> sent.getType().equals(type)));
+        return ((CompositeData) NOTIFICATIONS.stream()
+                        .filter(sent -> sent.getType().equals(type))
+                        .findFirst()
+                        .orElseThrow()
+                        .getUserData())
+                .get(field);
+    }
+
+    @Test
+    @Order(1)
+    void theConsoleNavigatesSearchesAndResizes() throws IOException {
+        console.awaitScreen("shop +healthy +ready .* 3/3");
+        assertThat(console.hasColor()).isTrue();
+        console.press("/", "other", "Enter");
+        console.awaitScreen("Nothing matches");
+        console.press("?");
+        console.resize(50, 10);
+        console.awaitScreen("Keys", "\\A(.*\n){9}Esc back");
+        console.resize(110, 60);
+        console.press("n");
+        console.awaitScreen("leader +up", "(?s)follower +up.*follower +up", "\\A(.*\n){59}Esc back");
+        console.press("c", "Enter");
+        console.awaitScreen("└─ ", "readiness +ready");
+
+        try (TmuxConsole plain =
+                new TmuxConsole(folder, "NO_COLOR=1", "QUORATE_API=http://" + address(group.aFollower()))) {
+            plain.awaitScreen("shop +healthy");
+            assertThat(plain.hasColor()).isFalse();
+            plain.press("C-c");
+            plain.awaitScreen("exit=0\nrestored");
+        }
+    }
+
+    @Test
+    @Order(2)
+    void jmxOperationsOnAFollowerAreReplicatedAndAudited() throws Exception {
+        String replica = servers.replicas().get(0).key().toString();
+        jmx.call("Node", "beginDowntime", replica, "new disk", 5);
+        awaitOnEveryNode("/api/v2/fleet", body -> body.contains("new disk"));
+        jmx.call("Node", "endDowntime", replica);
+        jmx.call("Node", "disableRecoveries");
+        awaitOnEveryNode(
+                "/api/v2/fleet", body -> !body.contains("new disk") && body.contains("\"recoveriesEnabled\":false"));
+        jmx.call("Node", "enableRecoveries");
+        awaitOnEveryNode(
+                "/api/audit",
+                body -> Stream.of("jmx:dba", "begin-downtime", "end-downtime", "enable-global-recoveries")
+                        .allMatch(body::contains));
+        assertThat(group.leader().said()).doesNotContain("jmx-secret");
+    }
+
+    @Test
+    @Order(3)
+    void allThreeShowAFailover() throws Exception {
+        String alert = "ALERTS{alertname='QuoratePrimaryDown', alertstate='firing', cluster='shop'}";
+        prometheus.awaitData("sum(quorate_cluster_ready{cluster='shop'}) == 3");
+        assertThat(prometheus.values(alert)).isEmpty();
+
+        servers.primary().kill();
+        prometheus.awaitData(alert);
+        prometheus.awaitData("quorate_cluster_diagnoses{code='DeadMaster'} and on (instance) quorate_node_leader == 1");
+        console.awaitScreen("Recovery \\d+ +running", "unreachable");
+        assertThat(awaitNotification("quorate.detection", "cluster")).isEqualTo("shop");
+        assertThat(awaitNotification("quorate.recovery.started", "code")).isEqualTo("DeadMaster");
+
+        Files.createFile(folder.resolve("go"));
+        console.awaitScreen("succeeded", "shop \\(" + awaitNotification("quorate.recovery.ended", "successor"));
+        prometheus.awaitData(
+                "quorate_cluster_primary_up{cluster='shop'} == 1 and quorate_cluster_last_recovery_success == 1");
+        prometheus.awaitData(
+                "ALERTS{alertname='QuorateRecoveryUnacknowledged'} unless on () ALERTS{alertname='QuoratePrimaryDown'}");
+        prometheus.awaitData("quorate_recovery_phase_duration_seconds_count{phase='repoint'} == 1");
+        prometheus.awaitData("quorate_recoveries_total{cluster='shop', result='success'}");
+        assertThat(prometheus.values("sum(quorate_recoveries_total{result='success'}) > 1"))
+                .isEmpty();
+        assertThat(group.nodes())
+                .anyMatch(node ->
+                        node.get("/debug/metrics").orElseThrow().body().contains("\"recover.dead_master.success\":1"));
+
+        jmx.call("Node", "acknowledgeRecovery", awaitNotification("quorate.recovery.ended", "uid"), "reviewed");
+        awaitOnEveryNode("/api/v2/fleet", body -> body.contains("reviewed"));
+    }
+
+    @Test
+    @Order(4)
+    void promtoolAcceptsMetricsAndRulesAndEveryQueryHasData() throws IOException {
+        Prometheus.promtool(group.leader().get("/metrics").orElseThrow().body(), "check", "metrics");
+        Prometheus.promtool("", "check", "rules", Prometheus.RULES.toString());
+        Pattern.compile("quorate_\\w+")
+                .matcher(Files.readString(Prometheus.RULES))
+                .results()
+                .forEach(name -> prometheus.awaitData(name.group()));
+
+        List<String> queries = new ObjectMapper()
+                .readTree(Files.readString(Path.of("conf/monitoring/grafana.json")))
+                .findValuesAsText("expr");
+        assertThat(queries).isNotEmpty();
+        queries.forEach(query -> prometheus.awaitData(query.replace("$job", "quorate")
+                .replace("$cluster", "shop")
+                .replace("$__rate_interval", "1m")
+                .replace(" or vector(0)", "")));
+    }
+
+    @Test
+    @Order(5)
+    void jmxShowsOpenTypesAndTransfersLeadership() throws Exception {
+        try (JmxClient client = jmx) {
+            for (String type : List.of("Node", "Raft", SHOP)) {
+                for (MBeanAttributeInfo attribute :
+                        client.server().getMBeanInfo(JmxClient.name(type)).getAttributes()) {
+                    assertThat(attribute.getDescriptor().getFieldValue("openType"))
+                            .isNotNull();
+                    client.get(type, attribute.getName());
+                }
+            }
+            assertThat((CompositeData[]) client.get("Raft", "Members")).hasSize(3);
+            assertThat(client.server().queryNames(new ObjectName("akka:type=Cluster,*"), null))
+                    .hasSize(1);
+
+            NOTIFICATIONS.clear();
+            Object next = client.call("Raft", "transferLeadership", "");
+            group.await(
+                    "the leader change",
+                    () -> NOTIFICATIONS.stream()
+                            .anyMatch(sent -> sent.getType().equals("quorate.leader.changed")
+                                    && ((CompositeData) sent.getUserData())
+                                            .get("leader")
+                                            .equals(next)));
+            console.awaitScreen("leader " + next);
+        }
+    }
+
+    @Test
+    @Order(6)
+    void theConsoleOutlivesItsNodeAndMarksStaleData() {
+        String header = console.screen()
+                .lines()
+                .filter(line -> line.startsWith("Quorate"))
+                .findFirst()
+                .orElseThrow();
+        ClusterNode watched = group.nodes().stream()
+                .filter(node -> header.contains(address(node)))
+                .findFirst()
+                .orElseThrow();
+        watched.kill();
+        console.press("n");
+        console.awaitScreen("\\AQuorate", "leader +up", "unreachable .*" + address(watched));
+
+        group.others(watched).forEach(ClusterNode::kill);
+        console.awaitScreen("\\ASTALE", "LOG LAG");
+        console.press("q");
+        console.awaitScreen("exit=0\nrestored");
+    }
+}

@@ -1,0 +1,123 @@
+package io.quorate.jmx;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.awaitility.Awaitility.await;
+
+import io.quorate.http.Settings;
+import io.quorate.http.TestNode;
+import io.quorate.model.Secret;
+import io.quorate.readmodel.SampleServers;
+import io.quorate.service.Services;
+import java.io.IOException;
+import java.lang.management.ManagementFactory;
+import java.time.Duration;
+import java.util.Optional;
+import java.util.concurrent.atomic.AtomicBoolean;
+import javax.management.JMException;
+import javax.management.MBeanServer;
+import javax.management.MBeanServerFactory;
+import javax.management.ObjectName;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+
+class JmxAgentTest {
+
+    private final Settings settings = Settings.onLoopback(0);
+    private final TestNode node = TestNode.audited(settings);
+    private final MBeanServer server = MBeanServerFactory.newMBeanServer();
+    private final AtomicBoolean isReadOnly = new AtomicBoolean();
+    private final JmxAgent agent = agent();
+
+    private JmxAgent agent() {
+        return new JmxAgent(
+                () -> server,
+                node.ports,
+                settings::thresholds,
+                new JmxOperations(() -> new Services(node.ports, settings.forServices()), isReadOnly::get));
+    }
+
+    private RemoteJmx remote(boolean readsOnly) throws IOException {
+        return new RemoteJmx(
+                new RemoteJmx.Listener("127.0.0.1", 0, "dba", Secret.of("right"), readsOnly, Optional.empty()), server);
+    }
+
+    private void awaitBeans(int count) {
+        await().atMost(Duration.ofSeconds(60))
+                .until(() ->
+                        server.queryNames(new ObjectName("io.quorate:*"), null).size() == count);
+    }
+
+    @BeforeEach
+    void awaitRegistration() {
+        awaitBeans(3);
+    }
+
+    @AfterEach
+    void close() {
+        agent.close();
+        node.close();
+    }
+
+    @Test
+    void followsClustersAndSharesAServerWithAnotherNode() throws JMException {
+        String alias = "a,b=\"c\":*";
+        node.readModel.withdraw(SampleServers.payments().name());
+        node.readModel.publish(
+                SampleServers.topology("odd:3306", SampleServers.seen(SampleServers.primary("odd", alias))));
+        ObjectName odd = JmxClient.name("Cluster,name=" + ObjectName.quote(alias));
+        await().atMost(Duration.ofSeconds(60)).until(() -> server.isRegistered(odd));
+        assertThat(server.getAttribute(odd, "Primary")).isEqualTo("odd:3306");
+
+        try (JmxAgent second = agent()) {
+            awaitBeans(6);
+        }
+        awaitBeans(3);
+    }
+
+    @Test
+    void requiresThePasswordAndOffersOnlyQuoratesOperations() throws Exception {
+        ObjectName memory = new ObjectName(ManagementFactory.MEMORY_MXBEAN_NAME);
+        server.registerMBean(ManagementFactory.getMemoryMXBean(), memory);
+        try (RemoteJmx remote = remote(false);
+                JmxClient client = new JmxClient(remote.port(), "dba", "right")) {
+            for (String[] wrong : new String[][] {{}, {"dba", ""}, {"dba", "wrong"}, {"other", "right"}}) {
+                assertThatThrownBy(() -> new JmxClient(remote.port(), wrong)).isInstanceOf(SecurityException.class);
+            }
+            assertThat(client.server().getAttribute(memory, "HeapMemoryUsage")).isNotNull();
+            assertThatThrownBy(() -> client.server().invoke(memory, "gc", null, null))
+                    .isInstanceOf(SecurityException.class);
+            assertThatThrownBy(() -> client.server().unregisterMBean(memory)).isInstanceOf(SecurityException.class);
+        }
+    }
+
+    @Test
+    void changesNothingWhenReadOnly() throws Exception {
+        try (RemoteJmx remote = remote(true);
+                JmxClient client = new JmxClient(remote.port(), "dba", "right")) {
+            assertThat(client.get("Node", "ClusterCount")).isEqualTo(2);
+            assertThatThrownBy(() -> client.call("Node", "disableRecoveries")).isInstanceOf(SecurityException.class);
+        }
+        isReadOnly.set(true);
+        assertThatThrownBy(() -> server.invoke(JmxClient.name("Node"), "disableRecoveries", null, null))
+                .hasRootCauseInstanceOf(SecurityException.class);
+        assertThat(node.log.proposed()).isEmpty();
+    }
+
+    @Test
+    void reportsRefusalsAsJdkExceptions() throws Exception {
+        try (RemoteJmx remote = remote(false);
+                JmxClient client = new JmxClient(remote.port(), "dba", "right")) {
+            assertThatThrownBy(() -> client.call("Node", "beginDowntime", "db2:3306", "disk", -1))
+                    .hasRootCauseExactlyInstanceOf(IllegalArgumentException.class);
+            assertThatThrownBy(() -> client.call("Node", "endDowntime", "db2:port"))
+                    .hasRootCauseExactlyInstanceOf(IllegalStateException.class);
+            assertThatThrownBy(() -> client.call("Node", "acknowledgeRecovery", "unknown", "seen"))
+                    .hasRootCauseExactlyInstanceOf(IllegalStateException.class);
+            node.log.loseQuorum();
+            assertThatThrownBy(() -> client.call("Node", "disableRecoveries"))
+                    .hasRootCauseExactlyInstanceOf(IllegalStateException.class);
+        }
+    }
+}

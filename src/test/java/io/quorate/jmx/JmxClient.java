@@ -1,0 +1,50 @@
+package io.quorate.jmx;
+
+import java.io.IOException;
+import java.util.Map;
+import java.util.stream.Stream;
+import javax.management.JMException;
+import javax.management.MBeanServerConnection;
+import javax.management.ObjectName;
+import javax.management.remote.JMXConnector;
+import javax.management.remote.JMXConnectorFactory;
+import javax.management.remote.JMXServiceURL;
+
+/** A remote JMX client that, like JConsole, uses no Quorate class. */
+public final class JmxClient implements AutoCloseable {
+
+    private final JMXConnector connector;
+
+    public JmxClient(int port, String... credentials) throws IOException {
+        connector = JMXConnectorFactory.connect(
+                new JMXServiceURL("service:jmx:rmi:///jndi/rmi://127.0.0.1:" + port + "/jmxrmi"),
+                credentials.length == 0 ? Map.of() : Map.of(JMXConnector.CREDENTIALS, credentials));
+    }
+
+    public MBeanServerConnection server() throws IOException {
+        return connector.getMBeanServerConnection();
+    }
+
+    public static ObjectName name(String type) throws JMException {
+        return new ObjectName("io.quorate:type=" + type);
+    }
+
+    public Object get(String type, String attribute) throws IOException, JMException {
+        return server().getAttribute(name(type), attribute);
+    }
+
+    public Object call(String type, String operation, Object... arguments) throws IOException, JMException {
+        return server().invoke(
+                        name(type),
+                        operation,
+                        arguments,
+                        Stream.of(arguments)
+                                .map(value -> value instanceof Integer ? "int" : "java.lang.String")
+                                .toArray(String[]::new));
+    }
+
+    @Override
+    public void close() throws IOException {
+        connector.close();
+    }
+}

@@ -1,0 +1,170 @@
+package io.quorate.metrics;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.quorate.cluster.PlainHttp;
+import io.quorate.http.Settings;
+import io.quorate.http.TestNode;
+import io.quorate.http.server.HttpServer;
+import io.quorate.log.StoreQuota;
+import io.quorate.model.FailureSummary;
+import io.quorate.model.Observation;
+import io.quorate.model.ProbeFailure;
+import io.quorate.model.RecoveryKind;
+import io.quorate.model.RecoveryRecord;
+import io.quorate.readmodel.ProbeSample;
+import io.quorate.readmodel.SampleServers;
+import io.quorate.statemachine.RecoveryChange;
+import java.io.IOException;
+import java.net.InetAddress;
+import java.net.ServerSocket;
+import java.net.Socket;
+import java.nio.charset.StandardCharsets;
+import java.time.Duration;
+import java.time.Instant;
+import java.time.InstantSource;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+
+class NodeMetricsTest {
+
+    private final TestNode node = new TestNode();
+    private final Samples samples = new Samples();
+
+    @AfterEach
+    void close() {
+        node.close();
+    }
+
+    private NodeMetrics metrics(boolean servesPrometheus, boolean isPerServer) {
+        return new NodeMetrics(
+                new MetricsSettings(
+                        servesPrometheus,
+                        isPerServer,
+                        Duration.ofSeconds(5),
+                        new StoreQuota(1000),
+                        Settings.onLoopback(0)::thresholds),
+                node.ports,
+                samples,
+                Runnable::run);
+    }
+
+    private static String scrape(NodeMetrics metrics) {
+        return new String(TestNode.await(metrics.scrape().orElseThrow()), StandardCharsets.UTF_8);
+    }
+
+    private void failedRecovery(String host, Instant at) {
+        FailureSummary failure = new FailureSummary(
+                SampleServers.key(host),
+                "DeadMaster",
+                "",
+                List.of(),
+                host + ":3306",
+                "shop",
+                "",
+                true,
+                false,
+                List.of(),
+                "");
+        node.log.propose(new RecoveryChange.RegisterRecovery(
+                host, RecoveryKind.PRIMARY, failure, "node1", 1, 0, false, at, Duration.ZERO));
+        node.log.propose(new RecoveryChange.ResolveRecovery(
+                host, RecoveryRecord.Result.failed(List.of("vetoed")), at.plusSeconds(2)));
+    }
+
+    @Test
+    void exportsOnlyWhatIsEnabled() {
+        assertThat(metrics(false, true).scrape()).isEmpty();
+        assertThat(scrape(metrics(true, false)))
+                .contains("quorate_cluster_primary_up{cluster=\"shop\"} 1.0")
+                .doesNotContain("server=");
+        assertThat(scrape(metrics(true, true))).contains("quorate_server_up{cluster=\"shop\",server=\"db1:3306\"} 1.0");
+    }
+
+    @Test
+    void servesOrchestratorsNamesWhilePrometheusIsOff() throws IOException {
+        HttpServer server = TestNode.await(
+                HttpServer.start(node.system, Settings.onLoopback(0), node.ports, metrics(false, false)));
+        try (PlainHttp http = new PlainHttp(server.address(), Duration.ofSeconds(60))) {
+            assertThat(http.get("/metrics").status()).isEqualTo(404);
+            assertThat(http.get("/debug/metrics").body())
+                    .contains("\"health.is_healthy\":1", "\"discoveries.attempt\":0");
+        }
+    }
+
+    @Test
+    void escapesAliasesAndDropsTheSeriesOfAForgottenCluster() {
+        NodeMetrics metrics = metrics(true, true);
+        node.readModel.publish(
+                SampleServers.topology("odd:3306", SampleServers.seen(SampleServers.primary("odd", "odd\"\\é"))));
+        assertThat(scrape(metrics)).contains("{cluster=\"odd\\\"\\\\é\"}");
+
+        node.readModel.withdraw("odd:3306");
+        assertThat(scrape(metrics)).doesNotContain("odd").contains("quorate_clusters 2.0");
+    }
+
+    @Test
+    void doesNotCountRecoveriesThatAreReplayedAfterARestart() {
+        NodeMetrics metrics = metrics(true, false);
+        failedRecovery("db2", TestNode.NOW.minusSeconds(3600));
+        failedRecovery("db1", TestNode.NOW);
+
+        assertThat(scrape(metrics))
+                .contains(
+                        "quorate_recoveries_total{cluster=\"shop\",code=\"DeadMaster\",result=\"failure\"} 1.0",
+                        "quorate_recovery_duration_seconds_sum{result=\"failure\",type=\"primary\"} 2.0",
+                        "quorate_cluster_last_recovery_success{cluster=\"shop\"} 0.0");
+        assertThat(TestNode.await(metrics.legacyValues()))
+                .containsEntry("recover.dead_master.start", 1L)
+                .containsEntry("recover.dead_master.fail", 1L)
+                .containsEntry("recover.dead_master.success", 0L);
+    }
+
+    @Test
+    void countsEachEndedProbeOnceAcrossBatches() {
+        NodeMetrics metrics = metrics(true, false);
+        Observation slow = Observation.unprobed(SampleServers.key("db1"))
+                .failed(
+                        new ProbeFailure(ProbeFailure.Kind.TIMEOUT, "", false),
+                        TestNode.NOW,
+                        TestNode.NOW.plusSeconds(6));
+        IntStream.range(0, 5_000).parallel().forEach(i -> samples.probed(slow));
+        samples.probed(slow.attempted(TestNode.NOW.plusSeconds(10)));
+
+        assertThat(scrape(metrics))
+                .contains(
+                        "quorate_probe_duration_seconds_count{result=\"timeout\"} 5000",
+                        "quorate_slow_probes_total 5000.0");
+    }
+
+    @Test
+    void sendsOrchestratorsPathsToGraphite() throws IOException {
+        node.readModel
+                .probes()
+                .add(new ProbeSample(
+                        TestNode.NOW,
+                        SampleServers.key("db1"),
+                        Duration.ZERO,
+                        Duration.ZERO,
+                        Duration.ZERO,
+                        Optional.empty()));
+        try (ServerSocket listener = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
+            listener.setSoTimeout(60_000);
+            GraphiteExport.Target target =
+                    new GraphiteExport.Target("127.0.0.1", listener.getLocalPort(), "sys.n1", Duration.ofMinutes(1));
+            new GraphiteExport(
+                            target,
+                            metrics(false, false),
+                            Runnable::run,
+                            InstantSource.fixed(Instant.ofEpochSecond(77)))
+                    .export();
+            try (Socket sender = listener.accept()) {
+                assertThat(new String(sender.getInputStream().readAllBytes(), StandardCharsets.UTF_8).lines())
+                        .contains("sys.n1.discoveries.attempt.count 1 77", "sys.n1.health.is_healthy.value 1 77");
+            }
+        }
+    }
+}

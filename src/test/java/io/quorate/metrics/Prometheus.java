@@ -1,0 +1,86 @@
+package io.quorate.metrics;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.ObjectMapper;
+import io.quorate.sandbox.FreePort;
+import java.io.IOException;
+import java.net.URI;
+import java.net.URLEncoder;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.List;
+import java.util.stream.Stream;
+
+/** A Prometheus server on loopback, with the shipped alert rules. */
+public final class Prometheus implements AutoCloseable {
+
+    public static final Path RULES = Path.of("conf/monitoring/alerts.yml").toAbsolutePath();
+
+    private final Process process;
+    private final int port = FreePort.take();
+    private final Instant started = Instant.now();
+
+    /** @param targets {@code host:port} */
+    public Prometheus(Path folder, List<String> targets) throws IOException {
+        Path file =
+                Files.writeString(folder.resolve("prometheus.yml"), """
+                global: {scrape_interval: 1s, evaluation_interval: 1s}
+                rule_files: ['%s']
+                scrape_configs: [{job_name: quorate, static_configs: [{targets: ['%s']}]}]
+                """.formatted(RULES, String.join("', '", targets)));
+        process = new ProcessBuilder(
+                        "prometheus",
+                        "--config.file=" + file,
+                        "--storage.tsdb.path=" + folder.resolve("tsdb"),
+                        "--web.listen-address=127.0.0.1:" + port)
+                .redirectErrorStream(true)
+                .redirectOutput(folder.resolve("prometheus.log").toFile())
+                .start();
+    }
+
+    /** Fails if promtool objects. */
+    public static void promtool(String input, String... arguments) throws IOException {
+        Process tool = new ProcessBuilder(Stream.concat(Stream.of("promtool"), Stream.of(arguments))
+                        .toList())
+                .redirectErrorStream(true)
+                .start();
+        try (var in = tool.outputWriter(StandardCharsets.UTF_8)) {
+            in.write(input);
+        }
+        String output = new String(tool.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
+        assertThat(tool.onExit().join().exitValue()).as(output).isZero();
+    }
+
+    /** The values that the query has had since the start. */
+    public List<String> values(String query) throws IOException {
+        URI uri = URI.create("http://127.0.0.1:" + port + "/api/v1/query_range?step=0.5&start=" + started + "&end="
+                + Instant.now() + "&query=" + URLEncoder.encode(query, StandardCharsets.UTF_8));
+        try (var answer = uri.toURL().openStream()) {
+            return new ObjectMapper()
+                    .readTree(answer).findValues("values").stream()
+                            .flatMap(JsonNode::valueStream)
+                            .map(point -> point.get(1).asText())
+                            .filter(value -> !value.equals("NaN"))
+                            .toList();
+        }
+    }
+
+    public void awaitData(String query) {
+        await(query)
+                .atMost(Duration.ofSeconds(60))
+                .pollDelay(Duration.ZERO)
+                .ignoreExceptionsInstanceOf(IOException.class)
+                .until(() -> !values(query).isEmpty());
+    }
+
+    @Override
+    public void close() {
+        process.destroyForcibly().onExit().join();
+    }
+}
