@@ -80,6 +80,11 @@ final class Display implements AutoCloseable {
 
     @Override
     public void close() throws IOException {
-        screen.close();
+        try {
+            screen.close();
+        } finally {
+            // Only this restores echo and line editing: the client exits without running shutdown hooks.
+            screen.getTerminal().close();
+        }
     }
 }
