@@ -108,6 +108,7 @@ final class FleetText {
         List<List<String>> rows = new ArrayList<>();
         boolean hasLeader = snapshot.raft().hasNonNull("leader");
         snapshot.raft().path("members").forEach(member -> rows.add(member(member, hasLeader)));
+        snapshot.raft().path("nodes").forEach(node -> rows.add(member(node, hasLeader)));
         if (rows.isEmpty()) {
             JsonNode node = snapshot.node();
             rows.add(List.of(
@@ -134,8 +135,10 @@ final class FleetText {
                 member.path("id").asText(),
                 member.path("leads").asBoolean() ? style.paint("leader", Tone.BOLD) : role,
                 hasLeader ? state : state("unknown"),
-                member.path("labels").path("dataCenter").asText("-"),
-                member.path("behind").asText("-"),
+                member.path("labels")
+                        .path("dataCenter")
+                        .asText(member.path("dataCenter").asText("-")),
+                member.path("behind").asText(member.path("logLag").asText("-")),
                 member.path("version").asText("-"),
                 member.path("httpUri").asText("-"));
     }

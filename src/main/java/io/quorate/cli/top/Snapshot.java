@@ -17,7 +17,7 @@ import java.util.stream.Collectors;
  * The result of one poll. All text is escaped for the terminal.
  *
  * @param at when it was received, by the client's clock
- * @param raft a missing node without Raft
+ * @param raft the Raft status, or without Raft the list of nodes
  * @param clusters worst first
  */
 record Snapshot(

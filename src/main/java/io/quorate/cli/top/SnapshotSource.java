@@ -97,14 +97,14 @@ final class SnapshotSource {
                 at,
                 Objects.requireNonNullElse(endpoint.getAuthority(), endpoint.toString()),
                 fleet,
-                readiness(client),
+                optional(client, "v2/readiness"),
                 raft(client));
     }
 
-    /** The topology is still worth showing if readiness cannot be read. */
-    private static JsonNode readiness(QuorateClient client) {
+    /** The topology is still worth showing if these details cannot be read. */
+    private static JsonNode optional(QuorateClient client, String path) {
         try {
-            return QuorateClient.await(client.call(Call.read("v2/readiness"))).value();
+            return QuorateClient.await(client.call(Call.read(path))).value();
         } catch (QuorateException e) {
             return MissingNode.getInstance();
         }
@@ -114,7 +114,7 @@ final class SnapshotSource {
         try {
             return QuorateClient.await(client.call(Call.read("v2/raft"))).value();
         } catch (QuorateException.Refused | QuorateException.Unexpected withoutRaft) {
-            return MissingNode.getInstance();
+            return optional(client, "v2/nodes");
         }
     }
 

@@ -3,6 +3,7 @@ package io.quorate.cli.top;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.quorate.cli.output.Style;
 import io.quorate.client.ClientSettings;
 import io.quorate.client.QuorateException;
 import io.quorate.client.ScriptedNode;
@@ -68,6 +69,17 @@ class SnapshotSourceTest {
 
         answer(second, "g", true);
         assertThat(second.address()).endsWith(source.read().address());
+    }
+
+    @Test
+    void listsNodesThatRunWithoutRaft() {
+        first.answer("v2/fleet", "{}").answer("v2/nodes", """
+                {"leader": "a", "nodes": [{"id": "b", "voter": true, "active": true, "dataCenter": "west", "logLag": 4}]}""");
+
+        assertThat(new FleetText(new Style(false))
+                        .nodes(source(first.address()).read())
+                        .get(1))
+                .matches("b +follower +up +west +4 .*");
     }
 
     @Test

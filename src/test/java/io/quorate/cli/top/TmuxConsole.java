@@ -61,7 +61,6 @@ public final class TmuxConsole implements AutoCloseable {
             String screen = screen();
             Stream.of(patterns).forEach(pattern -> assertThat(screen).containsPattern(pattern));
         });
-        System.out.println("FRAME\n" + screen());
     }
 
     private String tmux(List<String> command, String... arguments) {
