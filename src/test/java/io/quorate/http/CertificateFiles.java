@@ -9,16 +9,16 @@ import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Assumptions;
 
 /** An authority ({@code ca.pem}) with certificates that it signed for 127.0.0.1, made by {@code openssl} in a folder. */
-record CertificateFiles(Path folder) {
+public record CertificateFiles(Path folder) {
 
-    static CertificateFiles create(Path folder) throws IOException, InterruptedException {
+    public static CertificateFiles create(Path folder) throws IOException, InterruptedException {
         CertificateFiles made = new CertificateFiles(folder);
         made.openssl("req -x509 -newkey rsa:2048 -nodes -days 2 -subj /CN=authority -keyout ca-key.pem -out ca.pem");
         return made;
     }
 
     /** {@code name.pem} and {@code name-key.pem}. */
-    CertificateFiles sign(String name, String unit) throws IOException, InterruptedException {
+    public CertificateFiles sign(String name, String unit) throws IOException, InterruptedException {
         Files.writeString(folder.resolve(name + ".ext"), "subjectAltName=IP:127.0.0.1\n");
         openssl("req -newkey rsa:2048 -nodes -subj /O=shop/OU=" + unit + "/CN=" + name + " -keyout " + name
                 + "-key.pem -out " + name + ".csr");
@@ -47,7 +47,7 @@ record CertificateFiles(Path folder) {
         }
     }
 
-    Encryption encryption(String name, Encryption.Units... units) {
+    public Encryption encryption(String name, Encryption.Units... units) {
         return new Encryption(
                 folder.resolve(name + ".pem"),
                 folder.resolve(name + "-key.pem"),

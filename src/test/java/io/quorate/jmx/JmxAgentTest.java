@@ -4,13 +4,18 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
+import io.quorate.http.CertificateFiles;
+import io.quorate.http.Encryption;
 import io.quorate.http.Settings;
 import io.quorate.http.TestNode;
+import io.quorate.http.server.Certificates;
 import io.quorate.model.Secret;
 import io.quorate.readmodel.SampleServers;
 import io.quorate.service.Services;
 import java.io.IOException;
 import java.lang.management.ManagementFactory;
+import java.nio.file.Path;
+import java.rmi.registry.LocateRegistry;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -21,6 +26,7 @@ import javax.management.ObjectName;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 
 class JmxAgentTest {
 
@@ -89,6 +95,27 @@ class JmxAgentTest {
             assertThatThrownBy(() -> client.server().invoke(memory, "gc", null, null))
                     .isInstanceOf(SecurityException.class);
             assertThatThrownBy(() -> client.server().unregisterMBean(memory)).isInstanceOf(SecurityException.class);
+        }
+    }
+
+    @Test
+    void speaksOnlyTlsWhenGivenACertificate(@TempDir Path folder) throws Exception {
+        Encryption files =
+                CertificateFiles.create(folder).sign("server", "nodes").encryption("server");
+        RemoteJmx.Listener listener = new RemoteJmx.Listener(
+                "127.0.0.1",
+                0,
+                "dba",
+                Secret.of("right"),
+                false,
+                Optional.of(Certificates.of(files).context()));
+        try (RemoteJmx remote = new RemoteJmx(listener, server)) {
+            var sockets = Certificates.forOtherNodes(files).getSocketFactory();
+            assertThat(LocateRegistry.getRegistry("127.0.0.1", remote.port(), sockets::createSocket)
+                            .list())
+                    .containsExactly("jmxrmi");
+            assertThatThrownBy(() -> new JmxClient(remote.port(), "dba", "right"))
+                    .isInstanceOf(IOException.class);
         }
     }
 

@@ -1,24 +1,26 @@
 package io.quorate.jmx;
 
 import java.io.IOException;
+import java.rmi.NotBoundException;
+import java.rmi.registry.LocateRegistry;
 import java.util.Map;
 import java.util.stream.Stream;
 import javax.management.JMException;
 import javax.management.MBeanServerConnection;
 import javax.management.ObjectName;
 import javax.management.remote.JMXConnector;
-import javax.management.remote.JMXConnectorFactory;
-import javax.management.remote.JMXServiceURL;
+import javax.management.remote.rmi.RMIConnector;
+import javax.management.remote.rmi.RMIServer;
 
 /** A remote JMX client that, like JConsole, uses no Quorate class. */
 public final class JmxClient implements AutoCloseable {
 
     private final JMXConnector connector;
 
-    public JmxClient(int port, String... credentials) throws IOException {
-        connector = JMXConnectorFactory.connect(
-                new JMXServiceURL("service:jmx:rmi:///jndi/rmi://127.0.0.1:" + port + "/jmxrmi"),
-                credentials.length == 0 ? Map.of() : Map.of(JMXConnector.CREDENTIALS, credentials));
+    public JmxClient(int port, String... credentials) throws IOException, NotBoundException {
+        connector = new RMIConnector(
+                (RMIServer) LocateRegistry.getRegistry("127.0.0.1", port).lookup("jmxrmi"), null);
+        connector.connect(credentials.length == 0 ? Map.of() : Map.of(JMXConnector.CREDENTIALS, credentials));
     }
 
     public MBeanServerConnection server() throws IOException {
