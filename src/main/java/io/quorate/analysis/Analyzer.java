@@ -133,7 +133,7 @@ public final class Analyzer {
     }
 
     private static Diagnosis structure(Set<StructureWarning> warnings, Facts facts) {
-        return noProblem(warnings, facts, "Nothing is broken; the cluster is not built well");
+        return noProblem(warnings, facts, "No failure, but the topology has structure warnings");
     }
 
     private static Diagnosis healthy(Facts facts) {
@@ -150,7 +150,7 @@ public final class Analyzer {
                 facts.member().isDowntimedAt(facts.now()),
                 false,
                 facts.settings().ignores(facts.key().host()),
-                Actionability.none("Nothing is broken"),
+                Actionability.none("No failure"),
                 List.of());
     }
 
@@ -170,8 +170,8 @@ public final class Analyzer {
             return new Evidence(facts.key(), seen.lastSeen().orElse(at), "answers");
         }
         Instant since = facts.failingSince().orElse(at).truncatedTo(ChronoUnit.MILLIS);
-        String why = facts.failure().map(ProbeFailure::message).orElse("a probe has not ended");
+        String why = facts.failure().map(ProbeFailure::message).orElse("a probe is still running");
         String attempts = facts.failedAttempts() == 1 ? "1 attempt" : facts.failedAttempts() + " attempts in a row";
-        return new Evidence(facts.key(), at, "does not answer since " + since + " (" + attempts + " failed): " + why);
+        return new Evidence(facts.key(), at, "unreachable since " + since + " (" + attempts + " failed): " + why);
     }
 }

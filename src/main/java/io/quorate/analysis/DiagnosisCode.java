@@ -27,15 +27,10 @@ public enum DiagnosisCode {
             Subject.ANY,
             DETECT,
             null,
-            "alive, but takes no connection, not even ours: it has as many as it may have"),
+            "running, but refuses all connections, including Quorate's: too many connections"),
 
     DEAD_PRIMARY_WITHOUT_REPLICAS(
-            "DeadMasterWithoutReplicas",
-            CRITICAL,
-            Subject.PRIMARY,
-            SHOW,
-            null,
-            "unreachable, and nothing replicates from it"),
+            "DeadMasterWithoutReplicas", CRITICAL, Subject.PRIMARY, SHOW, null, "unreachable, and has no replicas"),
     DEAD_PRIMARY(
             "DeadMaster",
             CRITICAL,
@@ -49,7 +44,7 @@ public enum DiagnosisCode {
             Subject.PRIMARY,
             DETECT,
             null,
-            "unreachable, and so are all its replicas: perhaps it is our network"),
+            "unreachable, and so are all its replicas: possibly a network fault on Quorate's side"),
     DEAD_PRIMARY_AND_SOME_REPLICAS(
             "DeadMasterAndSomeReplicas",
             CRITICAL,
@@ -70,7 +65,7 @@ public enum DiagnosisCode {
             Subject.PRIMARY,
             DETECT,
             null,
-            "unreachable for us, not for some of its replicas"),
+            "unreachable from Quorate, but not from some of its replicas"),
 
     PRIMARY_IDENTITY_CHANGED(
             "MasterIdentityChanged",
@@ -93,14 +88,15 @@ public enum DiagnosisCode {
             Subject.PRIMARY,
             RECOVER_ON_SIGHT,
             RecoveryKind.SEMI_SYNC,
-            "its writes wait for acknowledgements that too few semi-synchronous replicas can give"),
+            "commits are blocked: too few semi-synchronous replicas to acknowledge them"),
     LOCKED_SEMI_SYNC_PRIMARY_HYPOTHESIS(
             "LockedSemiSyncMasterHypothesis",
             WARNING,
             Subject.PRIMARY,
             SHOW,
             null,
-            "too few semi-synchronous replicas; its binary log has not stood still long enough to call it locked"),
+            "too few semi-synchronous replicas; its binary log has not been stalled long enough to"
+                    + " count as locked"),
     PRIMARY_WITH_TOO_MANY_SEMI_SYNC_REPLICAS(
             "MasterWithTooManySemiSyncReplicas",
             NOTICE,
@@ -121,8 +117,8 @@ public enum DiagnosisCode {
             Subject.PRIMARY,
             DETECT,
             null,
-            "reachable and open, but commits nothing: its disk is full or stalls, or somebody holds a lock (only with"
-                    + " `WriteProbeSeconds`; replaced only if `ReplacePrimaryThatCannotWrite`)"),
+            "reachable and writable, but commits nothing: its disk is full or stalled, or a session holds"
+                    + " a lock (only with `WriteProbeSeconds`; replaced only if `ReplacePrimaryThatCannotWrite`)"),
 
     PRIMARY_SINGLE_REPLICA_NOT_REPLICATING(
             "MasterSingleReplicaNotReplicating",
@@ -168,7 +164,7 @@ public enum DiagnosisCode {
             Subject.CO_PRIMARY,
             SHOW,
             null,
-            "unreachable for us, not for some of its replicas"),
+            "unreachable from Quorate, but not from some of its replicas"),
     ALL_CO_PRIMARY_REPLICAS_NOT_REPLICATING(
             "AllCoMasterReplicasNotReplicating",
             WARNING,
@@ -183,7 +179,7 @@ public enum DiagnosisCode {
             Subject.INTERMEDIATE_SOURCE,
             RECOVER_ON_WITNESS,
             RecoveryKind.INTERMEDIATE_SOURCE,
-            "unreachable; its only replica has lost it too"),
+            "unreachable; its only replica cannot connect to it either"),
     DEAD_INTERMEDIATE_SOURCE_WITH_SINGLE_REPLICA(
             "DeadIntermediateMasterWithSingleReplica",
             WARNING,
@@ -211,7 +207,7 @@ public enum DiagnosisCode {
             Subject.INTERMEDIATE_SOURCE,
             DETECT,
             null,
-            "unreachable, and so are all its replicas (also said of a co-primary)"),
+            "unreachable, and so are all its replicas (also applies to a co-primary)"),
     UNREACHABLE_INTERMEDIATE_SOURCE_WITH_LAGGING_REPLICAS(
             "UnreachableIntermediateMasterWithLaggingReplicas",
             WARNING,
@@ -225,14 +221,14 @@ public enum DiagnosisCode {
             Subject.INTERMEDIATE_SOURCE,
             SHOW,
             null,
-            "unreachable for us, not for some of its replicas"),
+            "unreachable from Quorate, but not from some of its replicas"),
     ALL_INTERMEDIATE_SOURCE_REPLICAS_FAILING_TO_CONNECT_OR_DEAD(
             "AllIntermediateMasterReplicasFailingToConnectOrDead",
             CRITICAL,
             Subject.INTERMEDIATE_SOURCE,
             RECOVER_ON_SIGHT,
             RecoveryKind.INTERMEDIATE_SOURCE,
-            "it answers us, but each replica is unreachable or cannot connect to it"),
+            "reachable, but each replica is unreachable or cannot connect to it"),
     ALL_INTERMEDIATE_SOURCE_REPLICAS_NOT_REPLICATING(
             "AllIntermediateMasterReplicasNotReplicating",
             WARNING,
@@ -261,15 +257,14 @@ public enum DiagnosisCode {
             Subject.REPLICA,
             DETECT,
             null,
-            "a replica whose threads run, and that has not moved for `StuckReplicaSeconds` though there is something to"
-                    + " do"),
+            "a replica with running threads and pending work that has made no progress for" + " `StuckReplicaSeconds`"),
     REFUSES_CLIENTS(
             "RefusesClients",
             WARNING,
             Subject.ANY,
             DETECT,
             null,
-            "reachable for us, but has refused others of late: it has as many connections as it may have"),
+            "reachable, but has recently refused clients: too many connections"),
     WRITABLE_REPLICA(
             "WriteableReplica",
             WARNING,

@@ -31,9 +31,9 @@ final class Emergencies {
                     UNREACHABLE_INTERMEDIATE_SOURCE_WITH_LAGGING_REPLICAS -> lookAndRestart(facts);
             case DEAD_PRIMARY_AND_REPLICAS -> look(facts);
             case LOCKED_SEMI_SYNC_PRIMARY_HYPOTHESIS ->
-                List.of(reread(facts.key(), STEADY, "whether its binary log moves"));
+                List.of(reread(facts.key(), STEADY, "whether its binary log advances"));
             case ALL_PRIMARY_REPLICAS_NOT_REPLICATING, ALL_PRIMARY_REPLICAS_NOT_REPLICATING_OR_DEAD ->
-                List.of(reread(facts.key(), STEADY, "whether it still answers"));
+                List.of(reread(facts.key(), STEADY, "whether it is still reachable"));
             case FIRST_TIER_REPLICA_FAILING_TO_CONNECT_TO_PRIMARY ->
                 facts.source()
                         .filter(InstanceKey::isValid)
@@ -66,7 +66,7 @@ final class Emergencies {
                 facts.replicaKeys(),
                 facts.key(),
                 rhythm,
-                "what they say of " + facts.key() + ", which does not answer"));
+                "whether they are connected to " + facts.key() + ", which is unreachable"));
         return actions;
     }
 
@@ -92,7 +92,7 @@ final class Emergencies {
                     targets,
                     facts.key(),
                     restartRhythm(facts),
-                    facts.key() + " gives no answer, though replicas believe to be connected: it may hang"));
+                    facts.key() + " is not responding, though replicas report a connection: it may be hung"));
         }
         return actions;
     }
@@ -118,7 +118,7 @@ final class Emergencies {
                         targets,
                         facts.key(),
                         within(STEADY, facts.failingFor().dividedBy(2), RESTART_MOST),
-                        facts.key() + " does not answer, and the replica's connection error may be older than that"))
+                        facts.key() + " is unreachable, and the replica's connection error may predate the failure"))
                 : Optional.empty();
     }
 

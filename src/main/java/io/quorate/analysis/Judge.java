@@ -42,7 +42,7 @@ final class Judge {
             return Actionability.detectionOnly("The cluster already has a writable primary: " + facts.otherWriters());
         }
         return switch (code.handling()) {
-            case SHOW -> Actionability.none("Nothing is done about this code");
+            case SHOW -> Actionability.none("This diagnosis has no automatic recovery");
             case DETECT ->
                 facts.isValid() ? detectedInReplicas(code, facts) : detectedWhenLasting(code.meaning(), facts);
             case RECOVER_ON_SIGHT -> onSight(code, code.recovery().orElseThrow(), facts);
@@ -58,7 +58,7 @@ final class Judge {
             return detectedWhenLasting(refusal.get(), facts);
         }
         if (isAnyoneUndecided(facts)) {
-            return Actionability.notYet("Some replicas cannot say yet: " + tally(facts), soon(facts));
+            return Actionability.notYet("Waiting for evidence from some replicas: " + tally(facts), soon(facts));
         }
         SourceFailure timing = facts.timing().orElseThrow();
         if (timing.mayBeStall()) {
@@ -76,18 +76,17 @@ final class Judge {
 
     private static String tooFewWitnesses(int wanted, Facts facts) {
         return (facts.witnessCount() == 0
-                        ? "No replica testifies to the failure: "
-                        : "Only " + facts.witnessCount() + " of the " + wanted
-                                + " replicas asked for " + (facts.witnessCount() == 1 ? "testifies" : "testify")
-                                + " to the failure: ")
+                        ? "No replica confirms the failure: "
+                        : "Only " + facts.witnessCount() + " of the " + wanted + " required replicas "
+                                + (facts.witnessCount() == 1 ? "confirms" : "confirm") + " the failure: ")
                 + tally(facts);
     }
 
     private static String confirmed(int witnesses, Facts facts) {
         int attempts = facts.failedAttempts();
-        return "It has failed " + (attempts == 1 ? "once" : attempts + " times in a row") + " for "
-                + Confirmation.seconds(facts.failingFor()) + ", and replicas testify to it: " + tally(facts)
-                + " (asked for: "
+        return "The probe has failed " + (attempts == 1 ? "once" : attempts + " times in a row") + " over "
+                + Confirmation.seconds(facts.failingFor()) + ", and replicas confirm the failure: " + tally(facts)
+                + " (required: "
                 + Confirmation.words(
                         attemptsWanted(facts),
                         max(patience(facts), facts.timing().orElseThrow().stallDelay()),
@@ -98,14 +97,15 @@ final class Judge {
     /** Why nobody's word would be enough. */
     private static Optional<String> refusal(Facts facts) {
         if (!facts.wasEverSeen()) {
-            return Optional.of("It was never seen alive, so which part it plays is not known");
+            return Optional.of("The server was never reached, so its role is unknown");
         }
         Optional<ProbeFailure> failure = facts.failure();
         if (failure.isEmpty()) {
-            return Optional.of("Its probe has not ended, but has not failed either");
+            return Optional.of("The probe is still running");
         }
         if (!failure.get().isUnreachable()) {
-            return Optional.of("It is not known to be dead: " + failure.get().message());
+            return Optional.of(
+                    "The server is not known to be dead: " + failure.get().message());
         }
         if (facts.subject() == Subject.PRIMARY
                 && !facts.wasSeenByThisProcess()
@@ -127,15 +127,15 @@ final class Judge {
         if (facts.failedAttempts() < attempts) {
             return Optional.of(Actionability.notYet(
                     facts.failedAttempts() == 1 && attempts == 2
-                            ? "One attempt without an answer is no verdict"
-                            : facts.failedAttempts() + " attempts have failed; " + attempts + " are asked for",
+                            ? "A single unanswered probe does not confirm a failure"
+                            : facts.failedAttempts() + " attempts have failed; " + attempts + " are required",
                     soon(facts)));
         }
         Duration patience = patience(facts);
         if (facts.failingFor().compareTo(patience) < 0) {
             return Optional.of(Actionability.notYet(
-                    "It has failed for " + Confirmation.seconds(facts.failingFor()) + "; "
-                            + Confirmation.seconds(patience) + " are asked for",
+                    "Probes have failed for " + Confirmation.seconds(facts.failingFor()) + "; "
+                            + Confirmation.seconds(patience) + " are required",
                     since(facts).plus(patience)));
         }
         return Optional.empty();
@@ -172,18 +172,19 @@ final class Judge {
     /** It lives, so no replica can testify; what counts is the server's own word, and how often it was asked. */
     private static Actionability ofOneThatCannotWrite(WriteFailures failures, Facts facts) {
         if (!facts.settings().replacesUnableToWrite()) {
-            return Actionability.detectionOnly("It is not replaced while it answers (ReplacePrimaryThatCannotWrite)");
+            return Actionability.detectionOnly("A reachable primary is not replaced (ReplacePrimaryThatCannotWrite)");
         }
         if (!failures.isUnable()) {
-            return Actionability.detectionOnly("Somebody may hold a lock; that is no reason to replace it");
+            return Actionability.detectionOnly("A session may hold a lock, which does not justify a failover");
         }
         int attempts = attemptsWanted(facts);
         Duration window = wanted(facts).window();
         Duration lasting = Duration.between(failures.since(), facts.now());
-        String seen = "It has committed none of " + failures.attempts() + " writes in " + Confirmation.seconds(lasting);
+        String seen = "The primary has committed none of " + failures.attempts() + " writes in "
+                + Confirmation.seconds(lasting);
         return failures.attempts() < attempts || lasting.compareTo(window) < 0
                 ? Actionability.notYet(
-                        seen + "; " + attempts + " and " + Confirmation.seconds(window) + " are asked for",
+                        seen + "; " + attempts + " and " + Confirmation.seconds(window) + " are required",
                         later(failures.since().plus(window), soon(facts)))
                 : Actionability.actionable(RecoveryKind.PRIMARY, seen);
     }
@@ -192,11 +193,11 @@ final class Judge {
         Duration patience = facts.settings().refusalPatience();
         if (patience.isZero()) {
             return Actionability.detectionOnly(
-                    "It is not replaced while it answers (ReplacePrimaryRefusingClientsSeconds)");
+                    "A reachable primary is not replaced (ReplacePrimaryRefusingClientsSeconds)");
         }
-        String seen = "It has refused clients for " + Confirmation.seconds(facts.refusingFor());
+        String seen = "The primary has refused clients for " + Confirmation.seconds(facts.refusingFor());
         return facts.refusingFor().compareTo(patience) < 0
-                ? Actionability.notYet(seen + "; " + Confirmation.seconds(patience) + " are asked for", soon(facts))
+                ? Actionability.notYet(seen + "; " + Confirmation.seconds(patience) + " are required", soon(facts))
                 : Actionability.actionable(RecoveryKind.PRIMARY, seen);
     }
 
@@ -208,14 +209,14 @@ final class Judge {
 
     private static Actionability onSight(DiagnosisCode code, RecoveryKind recovery, Facts facts) {
         if (!facts.isValid()) {
-            return Actionability.none("It does not answer, so what it said last may be over");
+            return Actionability.none("The server is unreachable, so its last known state may be stale");
         }
         if (!facts.wasSeenByThisProcess()) {
-            return Actionability.none("It was last seen before this node started");
+            return Actionability.none("The server was last seen before this node started");
         }
         return code == DiagnosisCode.ALL_INTERMEDIATE_SOURCE_REPLICAS_FAILING_TO_CONNECT_OR_DEAD
                 ? onLastingLoss(recovery, facts)
-                : Actionability.actionable(recovery, "It says so itself");
+                : Actionability.actionable(recovery, "The server reports this state");
     }
 
     /** A source that was restarted answers us before its replicas try again. */
@@ -227,7 +228,7 @@ final class Judge {
             if (witness.testimony() == Testimony.LOST_CONNECTION && !isLasting) {
                 Instant from = since.orElse(facts.now());
                 return Actionability.notYet(
-                        witness.key() + " may connect again by itself", later(from.plus(lasting), soon(facts)));
+                        witness.key() + " may reconnect automatically", later(from.plus(lasting), soon(facts)));
             }
         }
         return facts.witnessCount() == 0
@@ -246,7 +247,7 @@ final class Judge {
                 parts.add(count + " " + testimony.words());
             }
         }
-        return parts.isEmpty() ? "it has none" : String.join(", ", parts);
+        return parts.isEmpty() ? "no replicas" : String.join(", ", parts);
     }
 
     private static Instant since(Facts facts) {

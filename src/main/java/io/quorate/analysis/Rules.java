@@ -71,7 +71,7 @@ final class Rules {
         return List.of(rule(TOO_MANY_CONNECTIONS)
                 .before(EnumSet.complementOf(EnumSet.of(TOO_MANY_CONNECTIONS)))
                 .when(f -> !f.isValid() && f.isOutOfConnections())
-                .says("The server lives and takes no connection: it has too many"));
+                .says("The server is running but refuses connections: too many connections"));
     }
 
     // ---- a server whose state does not fit its role
@@ -109,26 +109,26 @@ final class Rules {
                 rule(DEAD_PRIMARY_WITHOUT_REPLICAS)
                         .before(others)
                         .when(primary(f -> !f.isValid() && f.replicas().count() == 0))
-                        .says("The primary does not answer; it has no replicas"),
+                        .says("The primary is unreachable; it has no replicas"),
                 rule(DEAD_PRIMARY)
                         .before(others)
                         .when(primary(f -> !f.isValid() && hasReplicas(f) && allAnswer(f) && noneReplicates(f)))
                         .says(f -> hasOneReplica(f)
-                                ? "The primary does not answer; its only replica does, and does not replicate"
-                                : "The primary does not answer; all its replicas ("
-                                        + f.replicas().count() + ") do, and none replicates"),
+                                ? "The primary is unreachable; its only replica is reachable but" + " not replicating"
+                                : "The primary is unreachable; all its replicas ("
+                                        + f.replicas().count() + ") are reachable, and none replicates"),
                 rule(DEAD_PRIMARY_AND_REPLICAS)
                         .before(others)
                         .when(primary(f -> !f.isValid() && hasReplicas(f) && noneAnswers(f)))
                         .says(f -> hasOneReplica(f)
-                                ? "Neither the primary nor its only replica answers"
-                                : "Neither the primary nor any of its replicas ("
-                                        + f.replicas().count() + ") answers"),
+                                ? "The primary and its only replica are unreachable"
+                                : "The primary and all its replicas ("
+                                        + f.replicas().count() + ") are unreachable"),
                 rule(DEAD_PRIMARY_AND_SOME_REPLICAS)
                         .before(others)
                         .when(primary(f -> !f.isValid() && someAnswer(f) && noneReplicates(f)))
                         .says(f ->
-                                "The primary does not answer, " + norReplicas(f) + "; of the others none replicates"));
+                                "The primary is unreachable, " + norReplicas(f) + "; of the others none replicates"));
     }
 
     private static List<Rule> primaryUnreachable() {
@@ -138,17 +138,17 @@ final class Rules {
                         .before(UNREACHABLE_PRIMARY)
                         .before(others)
                         .when(primary(f -> !f.isValid() && someReplicate(f) && allLag(f)))
-                        .says(f -> "The primary does not answer; " + laggingReplicas(f)),
+                        .says(f -> "The primary is unreachable; " + laggingReplicas(f)),
                 rule(UNREACHABLE_PRIMARY)
                         .before(others)
                         .when(primary(f -> !f.isValid() && someReplicate(f) && isWorthSaying(f)))
                         .says(f -> hasOneReplica(f)
-                                ? "The primary does not answer us; its only replica replicates"
-                                : "The primary does not answer us; "
+                                ? "The primary is unreachable from Quorate; its only replica replicates"
+                                : "The primary is unreachable from Quorate; "
                                         + (f.replicas().replicating() == 1
                                                 ? "one"
-                                                : f.replicas().replicating())
-                                        + " of its replicas (" + f.replicas().count()
+                                                : f.replicas().replicating()) + " of its replicas ("
+                                        + f.replicas().count()
                                         + (f.replicas().replicating() == 1 ? ") replicates" : ") replicate")));
     }
 
@@ -161,7 +161,7 @@ final class Rules {
                         .before(others)
                         .when(primary(Facts::isBinlogFrozen))
                         .says(f -> "The primary's writes are locked: " + semiSyncNumbers(f)
-                                + ", and its binary log does not move"),
+                                + ", and its binary log does not advance"),
                 rule(LOCKED_SEMI_SYNC_PRIMARY_HYPOTHESIS)
                         .before(others)
                         .when(primary(
@@ -170,7 +170,7 @@ final class Rules {
                 rule(PRIMARY_WITH_TOO_MANY_SEMI_SYNC_REPLICAS)
                         .before(others)
                         .when(primary(Rules::hasTooManySemiSyncReplicas))
-                        .says(f -> "More replicas acknowledge than wanted: " + semiSyncNumbers(f)));
+                        .says(f -> "More semi-sync replicas than required: " + semiSyncNumbers(f)));
     }
 
     private static List<Rule> primaryAlive() {
@@ -181,7 +181,7 @@ final class Rules {
                         .before(ABOUT_REPLICAS_OF_PRIMARY)
                         .before(others)
                         .when(primary(f -> f.isValid() && f.isUnableToWrite()))
-                        .says("The primary answers, but does not commit what is written"),
+                        .says("The primary is reachable, but does not commit writes"),
                 rule(NO_WRITABLE_PRIMARY)
                         .before(PRIMARY_CANNOT_WRITE)
                         .before(others)
@@ -197,17 +197,17 @@ final class Rules {
                 rule(PRIMARY_SINGLE_REPLICA_DEAD)
                         .before(others)
                         .when(primary(f -> f.isValid() && hasOneReplica(f) && noneAnswers(f)))
-                        .says("The primary's only replica does not answer"),
+                        .says("The primary's only replica is unreachable"),
                 rule(ALL_PRIMARY_REPLICAS_NOT_REPLICATING)
                         .before(others)
                         .when(primary(f -> f.isValid() && hasSeveral(f) && allAnswer(f) && noneReplicates(f)))
-                        .says(f -> "The primary answers; none of its replicas ("
+                        .says(f -> "The primary is reachable; none of its replicas ("
                                 + f.replicas().count() + ") replicates"),
                 rule(ALL_PRIMARY_REPLICAS_NOT_REPLICATING_OR_DEAD)
                         .before(others)
                         .when(primary(f -> f.isValid() && hasSeveral(f) && someAnswer(f) && noneReplicates(f)))
-                        .says(f -> "The primary answers; " + silentReplicas(f) + " not, and none of"
-                                + " the others replicates"));
+                        .says(f -> "The primary is reachable; " + silentReplicas(f)
+                                + " not, and none of the others replicates"));
     }
 
     // ---- co-primaries: rows of intermediate sources follow where none of these holds
@@ -219,20 +219,20 @@ final class Rules {
                         .before(others)
                         .when(single(f ->
                                 f.isCoPrimary() && !f.isValid() && hasReplicas(f) && allAnswer(f) && noneReplicates(f)))
-                        .says("A co-primary does not answer; all its replicas do, and none replicates"),
+                        .says("A co-primary is unreachable; all its replicas are reachable, and none replicates"),
                 rule(DEAD_CO_PRIMARY_AND_SOME_REPLICAS)
                         .before(others)
                         .when(single(f -> f.isCoPrimary() && !f.isValid() && someAnswer(f) && noneReplicates(f)))
                         .says(f ->
-                                "A co-primary does not answer, " + norReplicas(f) + "; of the others none replicates"),
+                                "A co-primary is unreachable, " + norReplicas(f) + "; of the others none replicates"),
                 rule(UNREACHABLE_CO_PRIMARY)
                         .before(others)
                         .when(single(f -> f.isCoPrimary() && !f.isValid() && !f.isPartialSuccess() && someReplicate(f)))
-                        .says("A co-primary does not answer us; replicas replicate from it"),
+                        .says("A co-primary is unreachable from Quorate; replicas replicate from it"),
                 rule(ALL_CO_PRIMARY_REPLICAS_NOT_REPLICATING)
                         .before(others)
                         .when(single(f -> f.isCoPrimary() && f.isValid() && hasReplicas(f) && noneReplicates(f)))
-                        .says(f -> "A co-primary answers; " + idleReplicas(f)));
+                        .says(f -> "A co-primary is reachable; " + idleReplicas(f)));
     }
 
     // ---- intermediate sources
@@ -245,36 +245,37 @@ final class Rules {
                         .when(between(f -> isDeadWithSingleReplica(f)
                                 && f.replicas().failingToConnect()
                                         == f.replicas().count()))
-                        .says("An intermediate source does not answer; its only replica cannot connect to it"),
+                        .says("An intermediate source is unreachable; its only replica cannot connect to it"),
                 rule(DEAD_INTERMEDIATE_SOURCE_WITH_SINGLE_REPLICA)
                         .before(OWN_LINK)
                         .when(between(Rules::isDeadWithSingleReplica))
-                        .says("An intermediate source does not answer; its only replica does not replicate"),
+                        .says("An intermediate source is unreachable; its only replica does not replicate"),
                 rule(DEAD_INTERMEDIATE_SOURCE)
                         .before(OWN_LINK)
                         .when(between(f -> !f.isValid() && hasSeveral(f) && allAnswer(f) && noneReplicates(f)))
-                        .says("An intermediate source does not answer; all its replicas do, and none replicates"),
+                        .says("An intermediate source is unreachable; all its replicas are reachable, and"
+                                + " none replicates"),
                 rule(DEAD_INTERMEDIATE_SOURCE_AND_SOME_REPLICAS)
                         .before(OWN_LINK)
                         .when(between(f -> !f.isValid() && someAnswer(f) && noneReplicates(f)))
-                        .says(f -> "An intermediate source does not answer, " + norReplicas(f)
+                        .says(f -> "An intermediate source is unreachable, " + norReplicas(f)
                                 + "; of the others none replicates"),
                 rule(DEAD_INTERMEDIATE_SOURCE_AND_REPLICAS)
                         .before(OWN_LINK)
                         .when(between(f -> !f.isValid() && hasReplicas(f) && noneAnswers(f)))
-                        .says("Neither an intermediate source nor any of its replicas answers"),
+                        .says("An intermediate source and all its replicas are unreachable"),
                 rule(UNREACHABLE_INTERMEDIATE_SOURCE_WITH_LAGGING_REPLICAS)
                         .before(UNREACHABLE_INTERMEDIATE_SOURCE)
                         .before(OWN_LINK)
                         .when(between(f -> !f.isValid() && someReplicate(f) && allLag(f)))
-                        .says(f -> "An intermediate source does not answer; " + laggingReplicas(f)),
+                        .says(f -> "An intermediate source is unreachable; " + laggingReplicas(f)),
                 rule(UNREACHABLE_INTERMEDIATE_SOURCE)
                         .before(OWN_LINK)
                         .when(f -> (f.isGroupMember() || !f.isPrimary())
                                 && !f.isValid()
                                 && !f.isPartialSuccess()
                                 && someReplicate(f))
-                        .says("An intermediate source does not answer us; replicas replicate from it"));
+                        .says("An intermediate source is unreachable from Quorate; replicas replicate from it"));
     }
 
     private static List<Rule> intermediateAlive() {
@@ -288,12 +289,12 @@ final class Rules {
                                 && f.replicas().failingToConnect() > 0
                                 && f.replicas().failingToConnect()
                                         == f.replicas().valid()))
-                        .says(
-                                "An intermediate source answers us; each of its replicas does not, or cannot connect to it"),
+                        .says("An intermediate source is reachable; each of its replicas is unreachable"
+                                + " or cannot connect to it"),
                 rule(ALL_INTERMEDIATE_SOURCE_REPLICAS_NOT_REPLICATING)
                         .before(OWN_LINK)
                         .when(between(f -> f.isValid() && hasReplicas(f) && noneReplicates(f)))
-                        .says(f -> "An intermediate source answers; " + idleReplicas(f)));
+                        .says(f -> "An intermediate source is reachable; " + idleReplicas(f)));
     }
 
     // ---- a server's own link, and groups
@@ -307,11 +308,11 @@ final class Rules {
                 rule(REFUSES_CLIENTS)
                         .before(WRITABLE_REPLICA)
                         .when(single(f -> f.isValid() && f.isOutOfConnections()))
-                        .says("The server answers us and has refused others: it has too many connections"),
+                        .says("The server is reachable but has refused clients: too many connections"),
                 rule(STUCK_REPLICA)
                         .before(REFUSES_CLIENTS)
                         .when(single(f -> f.standstill().isPresent()))
-                        .says("A replica whose threads run does not move"),
+                        .says("A replica makes no progress although its threads are running"),
                 rule(FIRST_TIER_REPLICA_FAILING_TO_CONNECT_TO_PRIMARY)
                         .before(STUCK_REPLICA, REFUSES_CLIENTS)
                         .when(single(f -> f.depth() == 1 && f.isFailingToConnect()))
@@ -321,7 +322,8 @@ final class Rules {
     private static List<Rule> group() {
         return List.of(rule(DEAD_GROUP_MEMBER_WITH_REPLICAS)
                 .when(f -> f.isGroupMember() && !f.isValid() && hasReplicas(f) && noneReplicates(f))
-                .says("A member of a replication group does not answer; none of its asynchronous replicas replicates"));
+                .says("A member of a replication group is unreachable; none of its asynchronous"
+                        + " replicas replicates"));
     }
 
     // ---- the words of the conditions
@@ -365,12 +367,12 @@ final class Rules {
     /** {@code one of its replicas does}, {@code 3 of its replicas do}. */
     private static String silentReplicas(Facts f) {
         int silent = notAnswering(f);
-        return silent == 1 ? "one of its replicas does" : silent + " of its replicas do";
+        return silent == 1 ? "one of its replicas is" : silent + " of its replicas are";
     }
 
     private static String norReplicas(Facts f) {
         int silent = notAnswering(f);
-        return silent == 1 ? "nor does one of its replicas" : "nor do " + silent + " of its replicas";
+        return silent == 1 ? "as is one of its replicas" : "as are " + silent + " of its replicas";
     }
 
     private static String laggingReplicas(Facts f) {
@@ -382,7 +384,7 @@ final class Rules {
     /** Of a replica that does not answer nobody knows whether it replicates. */
     private static String idleReplicas(Facts f) {
         if (noneAnswers(f)) {
-            return hasOneReplica(f) ? "its only replica does not" : "none of its replicas does";
+            return hasOneReplica(f) ? "its only replica is not" : "none of its replicas is";
         }
         if (hasOneReplica(f)) {
             return "its only replica does not replicate";
@@ -430,7 +432,7 @@ final class Rules {
     private static String semiSyncNumbers(Facts f) {
         int waiting = f.semiSync().waitingCommits();
         return Amount.of(f.semiSync().sourceClients(), "semi-synchronous replica") + ", "
-                + Amount.of(f.semiSync().waitForReplicas(), "acknowledgement") + " wanted"
+                + Amount.of(f.semiSync().waitForReplicas(), "acknowledgement") + " required"
                 + (waiting > 0 ? ", " + waiting + (waiting == 1 ? " commit waits" : " commits wait") : "");
     }
 

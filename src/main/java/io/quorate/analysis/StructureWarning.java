@@ -7,7 +7,7 @@ package io.quorate.analysis;
 public enum StructureWarning {
     NO_LOGGING_REPLICAS(
             "NoLoggingReplicasStructureWarning",
-            "none of a primary's several replicas logs what it replicates, so none can take over"),
+            "a primary has several replicas, but none logs replicated transactions, so none can take over"),
     NO_FAILOVER_SUPPORT(
             "NoFailoverSupportStructureWarning",
             "a primary's several replicas have neither GTID nor pseudo-GTID nor are binlog servers: those that"
@@ -22,15 +22,13 @@ public enum StructureWarning {
             "MixedAndRowLoggingReplicasStructureWarning", "a primary's replicas log in MIXED and in ROW format"),
     MULTIPLE_MAJOR_VERSIONS_LOGGING_REPLICAS(
             "MultipleMajorVersionsLoggingReplicasStructureWarning",
-            "a primary's replicas that log are of several release lines"),
+            "a primary's replicas with binary logging run different release series"),
     DIFFERENT_GTID_MODES("DifferentGTIDModesStructureWarning", "`gtid_mode` differs between a server and its replicas"),
-    ERRANT_GTID(
-            "ErrantGTIDStructureWarning",
-            "a replica (not downtimed) of this server has transactions that this server has not"),
+    ERRANT_GTID("ErrantGTIDStructureWarning", "a replica (not downtimed) of this server has errant transactions"),
     NO_WRITABLE_PRIMARY("NoWriteableMasterStructureWarning", "the primary is read-only"),
     NOT_ENOUGH_VALID_SEMI_SYNC_REPLICAS(
             "NotEnoughValidSemiSyncReplicasStructureWarning",
-            "semi-synchronous replication of a primary fell back for want of replicas");
+            "semi-sync on a primary fell back to asynchronous because it has too few replicas");
 
     private final String apiName;
     private final String meaning;

@@ -20,15 +20,15 @@ public enum Testimony {
     /** Its I/O thread is connecting, and has not had the time to fail. Undecided. */
     CONNECTING(false, "connecting"),
     /** It was not looked at since the failure began. Undecided until it is. */
-    STALE(false, "not looked at since"),
+    STALE(false, "not probed since the failure"),
     /** Its connection error may predate the failure or have another cause. No evidence until it has tried again. */
     UNCONFIRMED_ERROR(false, "waiting to retry after an unconfirmed error"),
     /** Somebody stopped it. It says nothing about its source. */
-    STOPPED(false, "stopped by somebody"),
+    STOPPED(false, "stopped manually"),
     /** It does not fetch because of an error of another kind. It says nothing about whether its source lives. */
     OTHER_ERROR(false, "failing for another reason"),
     /** It does not answer us either. It says nothing. */
-    UNREACHABLE(false, "not answering");
+    UNREACHABLE(false, "unreachable");
 
     private final boolean isWitness;
     private final String words;

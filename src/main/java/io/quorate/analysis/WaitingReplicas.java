@@ -37,7 +37,7 @@ public final class WaitingReplicas {
                                         List.of(replica.key()),
                                         key,
                                         RETRY_EVERY,
-                                        key + " answers again")))));
+                                        key + " is reachable again")))));
         return actions;
     }
 

@@ -141,14 +141,14 @@ public record Witness(Member replica, Testimony testimony) {
             case LOST_CONNECTION -> "lost its connection to " + source + " (" + ioError() + ")";
             case CANNOT_CONNECT -> "has been trying to connect to " + source + " without an answer";
             case RECEIVING -> "still receives from " + source;
-            case CONNECTED -> "its I/O thread runs: it believes to be connected to " + source;
+            case CONNECTED -> "its I/O thread is running and reports a connection to " + source;
             case CONNECTING -> "is connecting to " + source + " and has not failed yet: no evidence";
-            case STALE -> "was not looked at since the failure began: no evidence";
+            case STALE -> "was not probed since the failure began: no evidence";
             case UNCONFIRMED_ERROR ->
                 "has an error that may not belong to this failure (" + ioError() + "): no evidence";
-            case STOPPED -> "its I/O thread was stopped by somebody: no evidence";
-            case OTHER_ERROR -> "does not fetch because of another error (" + ioError() + "): no evidence";
-            case UNREACHABLE -> "does not answer: no evidence";
+            case STOPPED -> "its I/O thread was stopped manually: no evidence";
+            case OTHER_ERROR -> "its I/O thread has an unrelated error (" + ioError() + "): no evidence";
+            case UNREACHABLE -> "is unreachable: no evidence";
         };
     }
 

@@ -33,7 +33,7 @@ final class Waiting {
     /** The next ones; none when there are no more, and then the next to come needs somebody else. */
     synchronized List<Entry> take(int most) {
         if (lost > 0) {
-            LOG.warn("{} audit records were lost: more came than could be stored", lost);
+            LOG.warn("{} audit records were dropped: the queue was full", lost);
             lost = 0;
         }
         List<Entry> taken = new ArrayList<>();

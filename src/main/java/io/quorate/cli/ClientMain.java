@@ -42,7 +42,7 @@ public final class ClientMain {
                 .map(element -> " at " + element)
                 .orElse("");
         String said = String.valueOf(fault.getMessage()).lines().findFirst().orElse("");
-        return "a fault of this program; please report it: " + fault.getClass().getSimpleName() + place + ": " + said;
+        return "internal error; please report it: " + fault.getClass().getSimpleName() + place + ": " + said;
     }
 
     static int run(List<String> arguments, Environment environment, Terminal terminal) {

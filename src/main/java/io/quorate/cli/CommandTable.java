@@ -102,7 +102,7 @@ final class CommandTable {
         commands.add(command);
         for (String name : command.names()) {
             if (byName.put(name, command) != null) {
-                throw new IllegalStateException(FILE + ": " + name + " stands there twice");
+                throw new IllegalStateException(FILE + ": " + name + " is listed twice");
             }
         }
     }

@@ -31,8 +31,8 @@ final class OutlookText {
         String not = isRepaired ? "" : obstacle.path("result").asText().equals("fail") ? "NOT " : "not yet ";
         String why = isRepaired ? "" : ": " + obstacle.path("seen").asText();
         String answer = isSupposed
-                ? "If " + server + " died now, it would " + not + "be repaired"
-                : server + " (" + code + ") is " + not + "repaired";
+                ? "If " + server + " died now, it would " + not + "be recovered"
+                : server + " (" + code + ") is " + not + "recovered";
         Tone tone = isRepaired ? Tone.GOOD : Tone.BAD;
         Paragraph.lines("", answer + why).forEach(line -> lines.add(style.paint(line, tone)));
         if (obstacle.path("gate").asText().equals("kind")) {

@@ -24,13 +24,13 @@ final class OwnFiles {
     static String read(String name) throws IOException {
         CodeSource source = OwnFiles.class.getProtectionDomain().getCodeSource();
         if (source == null) {
-            throw new IOException(name + ": nobody knows where this program is");
+            throw new IOException(name + ": cannot locate the program's files");
         }
         Path home;
         try {
             home = Path.of(source.getLocation().toURI());
         } catch (URISyntaxException e) {
-            throw new IOException(name + ": " + source.getLocation() + " is no place", e);
+            throw new IOException(name + ": " + source.getLocation() + " is not a valid path", e);
         }
         return Files.isDirectory(home) ? Files.readString(home.resolve(FOLDER + name)) : ofJar(home, name);
     }

@@ -45,8 +45,8 @@ final class PlanText {
         lines.add("");
         lines.add(
                 plan.path("Steps").isArray() && plan.path("Steps").isEmpty()
-                        ? "Nothing was changed, and nothing has to be."
-                        : "Nothing was changed. To have it done: the same " + again(plan, command, program));
+                        ? "Nothing was changed; no change is needed."
+                        : "Nothing was changed. To run the plan, repeat the command " + again(plan, command, program));
         return lines;
     }
 

@@ -27,10 +27,10 @@ final class PolicyWords {
         switch (words.get(0)) {
             case "set" -> rest.forEach(word -> set(settings, word));
             case "unset" -> rest.forEach(settings::putNull);
-            default -> throw new UsageError("policy: what is '" + words.get(0) + "'? Expected " + EXPECTED);
+            default -> throw new UsageError("policy: unknown action '" + words.get(0) + "'. Expected " + EXPECTED);
         }
         if (settings.isEmpty()) {
-            throw new UsageError("policy: " + words.get(0) + " what? Expected " + EXPECTED);
+            throw new UsageError("policy: " + words.get(0) + " needs a setting. Expected " + EXPECTED);
         }
         ObjectNode body = JsonNodeFactory.instance.objectNode();
         body.set("settings", settings);
@@ -40,7 +40,7 @@ final class PolicyWords {
     private static void set(ObjectNode settings, String word) {
         int equals = word.indexOf('=');
         if (equals <= 0 || equals == word.length() - 1) {
-            throw new UsageError("policy: '" + word + "' is not NAME=VALUE; unset NAME takes a setting away");
+            throw new UsageError("policy: '" + word + "' is not NAME=VALUE; unset NAME removes a setting");
         }
         settings.put(word.substring(0, equals), word.substring(equals + 1));
     }

@@ -56,8 +56,8 @@ final class ReadinessText {
             lines.add(NOTHING);
         }
         answer.path("idleEntries")
-                .forEach(entry -> lines.addAll(
-                        Paragraph.lines("idle entry ", entry.path("sentence").asText())));
+                .forEach(entry -> lines.addAll(Paragraph.lines(
+                        "unmatched filter ", entry.path("sentence").asText())));
         if (answer.has("summary")) {
             addDetails(lines, answer);
         }
@@ -95,7 +95,7 @@ final class ReadinessText {
         JsonNode stall = answer.path("summary").path("stall");
         if (stall.isObject()) {
             lines.addAll(Paragraph.lines(
-                    "silent primary: ",
+                    "unresponsive primary: ",
                     "replaced after " + stall.path("waitMilliseconds").asLong() / 1000.0 + " s at the earliest; "
                             + stall.path("reason").asText()));
         }

@@ -176,7 +176,7 @@ final class Runner {
     /** Asks again and again; a failure is shown and may pass. */
     private int watch(Command command) {
         if (command.kind() != Command.Kind.READ || !values.changes().isEmpty()) {
-            throw new UsageError("--watch: " + command.name() + " is not only a question");
+            throw new UsageError("--watch: " + command.name() + " is not a read-only command");
         }
         Duration interval = interval("2");
         QuorateClient client = client();
@@ -304,10 +304,10 @@ final class Runner {
         boolean isDryRun = values.has(Option.DRY_RUN);
         Optional<String> plan = values.get(Option.PLAN);
         if (isDryRun && !command.canBeShown()) {
-            throw new UsageError(command.name() + " cannot be shown beforehand; nothing was done");
+            throw new UsageError(command.name() + " does not support --dry-run; nothing was done");
         }
         if (plan.isPresent() && command.kind() != Command.Kind.PLANNED) {
-            throw new UsageError(command.name() + " goes by no plan; nothing was done");
+            throw new UsageError(command.name() + " does not support --plan; nothing was done");
         }
         String query = isDryRun
                 ? "dryRun=true"

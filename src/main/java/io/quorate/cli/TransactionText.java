@@ -17,7 +17,7 @@ final class TransactionText {
                     + transaction.path("file").asText() + ":"
                     + transaction.path("position").asLong());
             if (!transaction.path("trouble").isNull()) {
-                lines.add("-- NOT HERE: " + transaction.path("trouble").asText() + "; mysqlbinlog can show it");
+                lines.add("-- NOT EXPORTED: " + transaction.path("trouble").asText() + "; mysqlbinlog can show it");
             }
             transaction.path("statements").forEach(statement -> lines.add(statement.asText() + ";"));
             lines.add("");

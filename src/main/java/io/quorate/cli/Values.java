@@ -39,8 +39,8 @@ final class Values implements PathTemplate.Values {
             }
         }
         if (!words.isEmpty()) {
-            throw new UsageError(
-                    command.name() + ": what is '" + String.join(" ", words) + "' for? See help " + command.name());
+            throw new UsageError(command.name() + ": unexpected argument '" + String.join(" ", words) + "'. See help "
+                    + command.name());
         }
         return values;
     }
@@ -115,7 +115,7 @@ final class Values implements PathTemplate.Values {
     private static List<String> position(String text) {
         int colon = text.lastIndexOf(':');
         if (colon <= 0 || !text.substring(colon + 1).matches("\\d{1,18}")) {
-            throw new UsageError("'" + text + "' is no position; expected FILE:POSITION (-n)");
+            throw new UsageError("'" + text + "' is not a binlog position; expected FILE:POSITION (-n)");
         }
         return List.of(text.substring(0, colon), text.substring(colon + 1));
     }

@@ -42,7 +42,7 @@ final class WhyText {
         lines.add("");
         JsonNode last = why.path("lastRecovery");
         if (last.isNull()) {
-            lines.add("No recovery of " + cluster + " is remembered");
+            lines.add("No recovery of " + cluster + " is recorded");
         } else {
             addRecovery(lines, last, why.path("steps"));
         }

@@ -14,7 +14,7 @@ public record Credentials(String header, String value) {
     public Credentials {
         if (header.isBlank() || hasControl(header) || hasControl(value)) {
             throw new IllegalArgumentException("credentials: '" + header
-                    + "' is not the name of a header, or its value " + "has a character that no header may have");
+                    + "' is not a valid header name, or its value contains an invalid character");
         }
     }
 

@@ -57,7 +57,7 @@ final class HttpReader {
 
     private static int status(String line) throws IOException {
         if (!line.startsWith("HTTP/1.") || line.length() < 12) {
-            throw new IOException("not an answer of HTTP");
+            throw new IOException("not an HTTP response");
         }
         return Math.toIntExact(number(line.substring(9, 12), 10));
     }
@@ -66,7 +66,7 @@ final class HttpReader {
         try {
             return Long.parseLong(text, radix);
         } catch (NumberFormatException e) {
-            throw new IOException("not an answer of HTTP: '" + text + "' is not a number", e);
+            throw new IOException("not an HTTP response: '" + text + "' is not a number", e);
         }
     }
 
@@ -98,7 +98,7 @@ final class HttpReader {
             watch.check();
             int read = in.read(buffer, 0, (int) Math.min(buffer.length, left));
             if (read < 0) {
-                throw new EOFException("the answer broke off");
+                throw new EOFException("the response was truncated");
             }
             to.write(buffer, 0, read);
             left -= read;
@@ -118,10 +118,10 @@ final class HttpReader {
         ByteArrayOutputStream line = new ByteArrayOutputStream(64);
         for (int c = in.read(); c != '\n'; c = in.read()) {
             if (c < 0) {
-                throw new EOFException("the connection was closed without a whole answer");
+                throw new EOFException("the connection was closed before the response was complete");
             }
             if (line.size() >= LONGEST_LINE) {
-                throw new IOException("not an answer of HTTP: a line longer than " + LONGEST_LINE + " bytes");
+                throw new IOException("not an HTTP response: a line longer than " + LONGEST_LINE + " bytes");
             }
             line.write(c);
         }

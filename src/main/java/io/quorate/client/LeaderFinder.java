@@ -81,7 +81,7 @@ final class LeaderFinder {
     }
 
     private static String answered(Exchange.Reply reply) {
-        return reply.status() == 401 ? "wants other credentials (401)" : "answers " + reply.status();
+        return reply.status() == 401 ? "requires valid credentials (401)" : "answers " + reply.status();
     }
 
     private static String sentence(Throwable thrown) {

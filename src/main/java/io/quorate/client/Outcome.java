@@ -34,7 +34,7 @@ sealed interface Outcome {
     static Outcome of(Call call, URI endpoint, Exchange.Reply reply) {
         if (reply.status() == 401 || reply.status() == 403) {
             return new Failed(
-                    new NotAllowed(at(endpoint) + " wants other credentials (" + reply.status() + ")"), false);
+                    new NotAllowed(at(endpoint) + " requires valid credentials (" + reply.status() + ")"), false);
         }
         JsonNode document;
         try {
@@ -106,7 +106,7 @@ sealed interface Outcome {
         if (failure instanceof IOException) {
             return ofBroken(call, at(endpoint) + ": " + failure.getMessage(), Optional.of(failure));
         }
-        throw new IllegalStateException("asking " + at(endpoint) + " failed in a way nobody expected", failure);
+        throw new IllegalStateException("the request to " + at(endpoint) + " failed unexpectedly", failure);
     }
 
     private static Outcome ofBroken(Call call, String what, Optional<Throwable> cause) {

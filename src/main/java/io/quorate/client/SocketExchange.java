@@ -56,7 +56,7 @@ final class SocketExchange implements Exchange {
             socket.getOutputStream().write(head(request).getBytes(StandardCharsets.UTF_8));
             HttpReader reader = new HttpReader(new BufferedInputStream(socket.getInputStream(), 32 * 1024), () -> {
                 if (System.nanoTime() - deadline > 0) {
-                    throw new SocketTimeoutException("no whole answer in time");
+                    throw new SocketTimeoutException("timed out waiting for the response");
                 }
             });
             return reader.reply();

@@ -32,7 +32,7 @@ final class UnixConnection {
             return new HttpReader(new BufferedInputStream(Channels.newInputStream(channel), 32 * 1024), () -> {})
                     .reply();
         } catch (AsynchronousCloseException late) {
-            SocketTimeoutException told = new SocketTimeoutException("no whole answer in time");
+            SocketTimeoutException told = new SocketTimeoutException("timed out waiting for the response");
             told.initCause(late);
             throw told;
         }
@@ -42,7 +42,7 @@ final class UnixConnection {
         try {
             return SocketChannel.open(UnixDomainSocketAddress.of(socket));
         } catch (IOException e) {
-            throw new Exchange.NotSent("nobody listens at the socket " + socket + ": " + e.getMessage(), e);
+            throw new Exchange.NotSent("cannot connect to the socket " + socket + ": " + e.getMessage(), e);
         }
     }
 

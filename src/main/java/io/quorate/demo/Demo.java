@@ -72,20 +72,20 @@ public final class Demo {
         DemoNode leader = group.awaitLeader();
         for (DemoNode node : group.nodes()) {
             console.say("  " + node.name() + ": " + node.page() + " (process " + node.pid() + ")"
-                    + (node == leader ? ", leads" : ""));
+                    + (node == leader ? ", leader" : ""));
         }
-        console.say("They were told of one server only: " + seed);
+        console.say("Discovery starts from one server: " + seed);
         JsonNode found = DemoGroup.await("the topology was not discovered", this::foundByAll);
-        console.say("They found the others by themselves:\n");
+        console.say("Discovered topology:\n");
         console.say(DemoTree.of(found));
         if (victims.primary() || victims.leader()) {
             new DemoFailover(console, group, servers).run(victims);
             return;
         }
-        console.say("Kill the primary to see it repaired:  kill -9 "
+        console.say("Kill the primary to see a failover:  kill -9 "
                 + servers.primary().pid());
-        console.say("Kill the leading node, too, if you like:  kill -9 " + leader.pid());
-        console.say("Ctrl-C ends everything and leaves nothing behind.");
+        console.say("Optionally kill the Raft leader too:  kill -9 " + leader.pid());
+        console.say("Ctrl-C stops all processes and deletes their data.");
         DemoTimeline story = new DemoTimeline(console, Instant.now());
         DemoGroup.forever(() -> group.fleet().ifPresent(story::tell));
     }

@@ -41,7 +41,7 @@ final class DemoFailover {
             primary.kill();
         }
         if (victims.leader()) {
-            console.say("Killing the leading node, " + leader.name() + ", with SIGKILL (process " + leader.pid() + ")");
+            console.say("Killing the Raft leader, " + leader.name() + ", with SIGKILL (process " + leader.pid() + ")");
             leader.kill();
             DemoNode next = group.awaitLeader();
             console.at(story.millis(clock.instant()), next.name() + " (" + next.id() + ") leads");
@@ -76,8 +76,7 @@ final class DemoFailover {
         SandboxServer promoted = servers.servers().stream()
                 .filter(server -> server.key().toString().equals(successor))
                 .findFirst()
-                .orElseThrow(() ->
-                        new DemoFailed(successor + " was promoted, which is none of the demonstration's servers"));
+                .orElseThrow(() -> new DemoFailed(successor + " was promoted, but is not a demo server"));
         promoted.execute("INSERT INTO shop.orders VALUES (2)");
         console.at(story.millis(clock.instant()), "INSERT on the new primary " + successor + " succeeded");
         for (SandboxServer replica : servers.replicas()) {
@@ -85,7 +84,7 @@ final class DemoFailover {
                 SandboxTopology.awaitCaughtUp(replica, promoted, LIMIT);
                 Optional<String> rows = replica.queryOne("SELECT COUNT(*) FROM shop.orders");
                 if (!rows.equals(Optional.of("2"))) {
-                    throw new DemoFailed(replica.key() + " does not follow: it has " + rows + " rows, not 2");
+                    throw new DemoFailed(replica.key() + " is not replicating: it has " + rows + " rows, not 2");
                 }
                 console.at(story.millis(clock.instant()), "the replica " + replica.key() + " has both rows");
             }
@@ -95,12 +94,12 @@ final class DemoFailover {
                 .filter(server -> server.queryOne("SELECT @@read_only").equals(Optional.of("0")))
                 .count();
         if (writable != 1) {
-            throw new DemoFailed(writable + " servers take writes, not one");
+            throw new DemoFailed(writable + " servers are writable; expected one");
         }
-        console.say("One recovery, on " + recovery.path("node").asText() + "; one server takes writes.");
+        console.say("One recovery, on " + recovery.path("node").asText() + "; one server is writable.");
         int followers = servers.replicas().size() - 1;
         JsonNode repaired = DemoGroup.await(
-                "the repaired topology was not seen",
+                "the recovered topology was not discovered",
                 () -> group.fleet().stream()
                         .flatMap(f -> StreamSupport.stream(f.path("clusters").spliterator(), false))
                         .filter(cluster -> DemoTree.isOf(cluster, successor, followers))

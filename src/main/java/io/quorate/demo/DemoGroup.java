@@ -28,7 +28,7 @@ final class DemoGroup implements AutoCloseable {
     synchronized void start(List<DemoConfiguration.Place> places) throws IOException {
         for (DemoConfiguration.Place place : places) {
             if (isEnding) {
-                throw new DemoFailed("it was ended before its nodes began");
+                throw new DemoFailed("the demo was stopped before its nodes started");
             }
             nodes.add(DemoNode.start(java, "node " + (nodes.size() + 1), place));
         }
@@ -41,7 +41,7 @@ final class DemoGroup implements AutoCloseable {
     /** The node that leads, once one does. */
     DemoNode awaitLeader() throws InterruptedException {
         try {
-            return await("no node leads", () -> {
+            return await("no leader was elected", () -> {
                 for (DemoNode node : nodes) {
                     if (node.isAlive() && node.leads()) {
                         return Optional.of(node);
@@ -51,7 +51,7 @@ final class DemoGroup implements AutoCloseable {
             });
         } catch (DemoFailed failed) {
             // The logs go with the demonstration's folder.
-            throw new DemoFailed(failed.getMessage() + ". The last words of node 1:\n"
+            throw new DemoFailed(failed.getMessage() + ". Last log lines of node 1:\n"
                     + nodes.get(0).lastWords());
         }
     }

@@ -108,7 +108,7 @@ final class DemoNode implements AutoCloseable {
                     ? "none"
                     : String.join("\n", lines.subList(Math.max(0, lines.size() - LAST_WORDS), lines.size()));
         } catch (IOException e) {
-            return "none that can be read: " + e.getMessage();
+            return "cannot read the log file: " + e.getMessage();
         }
     }
 

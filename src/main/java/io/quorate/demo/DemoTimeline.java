@@ -31,7 +31,7 @@ final class DemoTimeline {
                 console.at(
                         millis(recovery.path("startedAt").asText()),
                         recovery.path("analysis").asText() + " of "
-                                + recovery.path("failed").asText() + ": a recovery begins on "
+                                + recovery.path("failed").asText() + ": recovery registered by "
                                 + recovery.path("node").asText());
             }
             for (JsonNode step : recovery.path("steps")) {

@@ -51,7 +51,7 @@ public final class ClusterRecognition {
 
     public static void start(ActorSystem<?> system, ReplicatedLog log, ReadModel readModel, InstantSource clock) {
         ClusterRecognition recognition = new ClusterRecognition(log, readModel, clock);
-        PeriodicTask.each(EVERY, system, "It was not seen to which cluster is which", recognition::look);
+        PeriodicTask.each(EVERY, system, "Cluster identification failed", recognition::look);
     }
 
     private synchronized void look() {
@@ -92,12 +92,12 @@ public final class ClusterRecognition {
 
     private CompletableFuture<Void> propose(Change change) {
         if (change instanceof ClusterChange.Follow follow) {
-            LOG.info("The cluster {} has another head, and is {} now", follow.from(), follow.to());
+            LOG.info("The cluster {} has a new primary and is now named {}", follow.from(), follow.to());
         }
         return log.propose(change)
                 .handle((outcome, failure) -> {
                     if (failure != null) {
-                        LOG.warn("It was not written down which cluster is which: {}", failure.toString());
+                        LOG.warn("Failed to store cluster IDs: {}", failure.toString());
                     }
                     return (Void) null;
                 })

@@ -56,11 +56,12 @@ public record Hook(HookPoint point, int position, Work work, HookTerms terms) {
         List<HookFinding> findings = new ArrayList<>();
         if (terms.onFailure().equals(Optional.of(OnFailure.VETO)) && !point.vetoes()) {
             findings.add(new HookFinding(
-                    point, position, "\"onFailure\": \"veto\" counts as \"fail\": nothing is left to be stopped then"));
+                    point,
+                    position,
+                    "\"onFailure\": \"veto\" counts as \"fail\": there is nothing to veto at this point"));
         }
         if (isAsynchronous() && terms.onFailure().isPresent()) {
-            findings.add(
-                    new HookFinding(point, position, "\"onFailure\" means nothing for a hook that nobody waits for"));
+            findings.add(new HookFinding(point, position, "\"onFailure\" has no effect on an asynchronous hook"));
         }
         if (work instanceof Program program) {
             findings.addAll(program.command().findings());

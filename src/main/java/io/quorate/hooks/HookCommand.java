@@ -146,7 +146,7 @@ public final class HookCommand {
         Optional<Placeholder> placeholder = Placeholder.ofName(name);
         if (placeholder.isEmpty()) {
             Suggestion.nearest(name, Placeholder.allNames().stream().sorted().toList(), 2)
-                    .ifPresent(meant -> note("{%s} is no placeholder and stays as it is; {%s} was perhaps meant"
+                    .ifPresent(meant -> note("{%s} is not a placeholder and is left unchanged; did you mean {%s}?"
                             .formatted(name, meant)));
         }
         return placeholder;
@@ -154,8 +154,9 @@ public final class HookCommand {
 
     private void noteVerbatim(String placeholder, Quoting quoting) {
         if (quoting == Quoting.VERBATIM) {
-            note(placeholder + " stands in a here-document with a quoted end word, where characters other than"
-                    + " letters, digits, blanks and _.:,/@%+=- become '_'; leave the end word unquoted");
+            note(placeholder
+                    + " is in a here-document with a quoted delimiter, where characters other than letters, digits,"
+                    + " blanks and _.:,/@%+=- become '_'; leave the delimiter unquoted");
         }
     }
 

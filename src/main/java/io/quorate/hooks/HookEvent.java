@@ -35,7 +35,7 @@ public sealed interface HookEvent {
     record Started(HookPoint point, Hook hook, int count, String command) implements HookEvent {
         @Override
         public String describe() {
-            String how = hook.isAsynchronous() ? " starts, not waited for: " : " starts: ";
+            String how = hook.isAsynchronous() ? " starts asynchronously: " : " starts: ";
             return String.format(Locale.ROOT, "%s: hook %d of %d", point.key(), hook.position(), count) + how + command;
         }
     }

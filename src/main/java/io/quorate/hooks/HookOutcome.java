@@ -26,7 +26,7 @@ public record HookOutcome(Hook hook, Ending ending, Duration took, String tail) 
         String sentence = String.format(
                 Locale.ROOT, "hook %d %s after %.3f s", hook.position(), ending.describe(), took.toMillis() / 1000.0);
         String lastLine = tail.strip().lines().reduce("", (before, line) -> line);
-        return isSuccess() || lastLine.isEmpty() ? sentence : sentence + ", saying: " + lastLine;
+        return isSuccess() || lastLine.isEmpty() ? sentence : sentence + ", last output: " + lastLine;
     }
 
     /** As {@link #describe()}, with the end of what it wrote, on one line. */
@@ -141,7 +141,7 @@ public record HookOutcome(Hook hook, Ending ending, Duration took, String tail) 
 
         @Override
         public String describe() {
-            return "was killed, for it ran longer than " + limit.toSeconds() + " s,";
+            return "was killed for exceeding its timeout of " + limit.toSeconds() + " s,";
         }
     }
 
@@ -171,7 +171,7 @@ public record HookOutcome(Hook hook, Ending ending, Duration took, String tail) 
 
         @Override
         public String describe() {
-            return "was killed, for the node stops,";
+            return "was killed by node shutdown";
         }
 
         @Override
@@ -189,7 +189,7 @@ public record HookOutcome(Hook hook, Ending ending, Duration took, String tail) 
 
         @Override
         public String describe() {
-            return "was left to itself";
+            return "was left running";
         }
     }
 }

@@ -54,7 +54,7 @@ final class HookParsing {
         try {
             return SSLContext.getDefault();
         } catch (NoSuchAlgorithmException e) {
-            throw new IllegalArgumentException("this Java trusts nobody: " + e.getMessage(), e);
+            throw new IllegalArgumentException("cannot load the JVM's trust store: " + e.getMessage(), e);
         }
     }
 }

@@ -56,7 +56,7 @@ public final class HookRunner {
     public HookResult run(HookPoint point, HookValues values, AfterFailure afterFailure, Consumer<HookEvent> listener) {
         if (point.isRoleSwap() != (values instanceof RoleSwap)) {
             throw new IllegalArgumentException(
-                    point + " is not told of a " + values.getClass().getSimpleName());
+                    point + " does not accept a " + values.getClass().getSimpleName());
         }
         List<Hook> hooks = settings.hooks(point);
         listener.accept(new HookEvent.ListStarted(point, hooks.size()));

@@ -56,7 +56,7 @@ public final class HookSettings {
         texts.forEach((point, list) ->
                 forms.put(point, list.stream().map(HookForm::text).toList()));
         return ofForms(forms, shell, timeout, new Confidential(withheldVariables, List.of()), file -> {
-            throw new IllegalArgumentException("no authorities can be read: " + file);
+            throw new IllegalArgumentException("cannot read CA certificates: " + file);
         });
     }
 
@@ -140,7 +140,7 @@ public final class HookSettings {
                         && !hook.isAsynchronous());
         return isAsked && !shell.isFound()
                 ? Optional.of("'" + shell.program()
-                        + "' is not on the PATH: the hooks before a failover would fail, and" + " stop it")
+                        + "' is not on the PATH: the pre-failover hooks would fail and veto the failover")
                 : Optional.empty();
     }
 

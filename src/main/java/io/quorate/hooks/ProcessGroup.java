@@ -66,7 +66,7 @@ final class ProcessGroup {
         try {
             all.get();
         } catch (ExecutionException e) {
-            throw new IllegalStateException("the end of a process failed", e);
+            throw new IllegalStateException("failed to wait for a process to exit", e);
         }
     }
 

@@ -37,7 +37,7 @@ final class WebhookCall {
         } catch (TimeoutException e) {
             sent.cancel(true);
             return outcome(
-                    new HookOutcome.NotAnswered("nothing within " + limit.toMillis() / 1000.0 + " s"), start, "");
+                    new HookOutcome.NotAnswered("no response within " + limit.toMillis() / 1000.0 + " s"), start, "");
         } catch (InterruptedException e) {
             sent.cancel(true);
             Thread.currentThread().interrupt();
@@ -65,7 +65,7 @@ final class WebhookCall {
         }
         if (cause instanceof ConnectException && cause.getMessage() == null) {
             // The JDK leaves out what the operating system said.
-            return "nobody listens there, or it cannot be reached";
+            return "connection refused or host unreachable";
         }
         String kind = cause instanceof IOException ? "" : cause.getClass().getSimpleName() + ": ";
         return cause.getMessage() == null ? cause.getClass().getSimpleName() : kind + cause.getMessage();

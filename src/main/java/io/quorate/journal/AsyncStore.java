@@ -64,10 +64,7 @@ final class AsyncStore {
         Optional<StreamState> found = events.find(session, persistenceId, true);
         if (found.isPresent() && !events.hasLast(session, found.get())) {
             throw JournalDamagedException.at(
-                    store.name(),
-                    persistenceId,
-                    found.get().highestNr(),
-                    "this is the last event that was written, and it is not there");
+                    store.name(), persistenceId, found.get().highestNr(), "the last event written is missing");
         }
         return found.map(StreamState::highestNr).orElse(0L);
     }

@@ -77,7 +77,7 @@ final class OpenStores implements Extension {
         CompletableFuture.allOf(closing.toArray(CompletableFuture[]::new))
                 .orTimeout(CLOSE_WAIT.toMillis(), TimeUnit.MILLISECONDS)
                 .exceptionally(e -> {
-                    LOG.warn("A journal was not closed in order; it will be checked at the next start", e);
+                    LOG.warn("A journal was not closed cleanly; it will be checked at the next start", e);
                     return null;
                 })
                 .join();

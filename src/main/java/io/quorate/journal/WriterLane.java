@@ -115,7 +115,7 @@ final class WriterLane {
         } catch (RejectedExecutionException e) {
             // The system is on its way down and its executors with it: what is in the queue is still written.
             while (workOnce()) {
-                LOG.trace("Writing what was left [{}]", store);
+                LOG.trace("Flushing pending writes [{}]", store);
             }
         }
     }

@@ -28,6 +28,6 @@ public final class Contest {
             }
         }
         throw new StoreException(
-                "somebody else writes " + publication.base() + " all the time: given up after " + ROUNDS + " rounds");
+                "another writer keeps changing " + publication.base() + ": gave up after " + ROUNDS + " attempts");
     }
 }

@@ -81,7 +81,7 @@ public final class HttpStoreClient {
             }
         } catch (IOException e) {
             String reason = e.getMessage() == null ? e.getClass().getSimpleName() : e.getMessage();
-            throw new StoreException(uri.getAuthority() + " does not answer: " + reason, e);
+            throw new StoreException(uri.getAuthority() + " is unreachable: " + reason, e);
         }
     }
 

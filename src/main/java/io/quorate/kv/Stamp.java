@@ -17,7 +17,7 @@ public record Stamp(String series, long revision) {
 
     public Stamp {
         if (!TEXT.matcher(series + ":" + revision).matches()) {
-            throw new IllegalArgumentException("no stamp: " + series + ":" + revision);
+            throw new IllegalArgumentException("invalid stamp: " + series + ":" + revision);
         }
     }
 

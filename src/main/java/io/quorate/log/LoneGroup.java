@@ -11,7 +11,8 @@ import java.util.concurrent.CompletionStage;
 final class LoneGroup implements Group {
 
     private static final String ALONE =
-            "this node is not part of a group: set RaftEnabled and RaftNodes on all nodes, then restart them";
+            "this node is not part of a Raft cluster: set RaftEnabled and RaftNodes on all nodes,"
+                    + " then restart them";
 
     private final String node;
     private final SingleNodeLog log;
@@ -94,7 +95,7 @@ final class LoneGroup implements Group {
 
     @Override
     public CompletionStage<Long> snapshot() {
-        return refused("a node that is alone takes its snapshots by itself, each 1000 changes");
+        return refused("a standalone node takes a snapshot automatically every 1000 changes");
     }
 
     private static <T> CompletionStage<T> refused(String reason) {

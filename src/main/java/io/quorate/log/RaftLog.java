@@ -160,7 +160,7 @@ public final class RaftLog implements ReplicatedLog, Group {
         NodeId nodeId = new NodeId(id);
         if (member(nodeId).isPresent()) {
             return CompletableFuture.failedFuture(
-                    new IllegalArgumentException("node " + id + " belongs to the group already"));
+                    new IllegalArgumentException("node " + id + " is already a member of the Raft cluster"));
         }
         if (!MemberAddress.isUsable(address)) {
             return CompletableFuture.failedFuture(new IllegalArgumentException("no node can be reached at '" + address
@@ -207,7 +207,7 @@ public final class RaftLog implements ReplicatedLog, Group {
     }
 
     private static IllegalArgumentException unknown(String id) {
-        return new IllegalArgumentException("no node " + id + " belongs to the group");
+        return new IllegalArgumentException("node " + id + " is not a member of the Raft cluster");
     }
 
     @Override

@@ -17,7 +17,7 @@ public record Unfailing<T>(Consumer<T> listener) implements Consumer<T> {
         try {
             listener.accept(news);
         } catch (RuntimeException e) {
-            LOG.error("A fault of this program kept somebody from being told what happened", e);
+            LOG.error("Internal error in an event listener", e);
         }
     }
 }

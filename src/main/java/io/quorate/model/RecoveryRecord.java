@@ -149,8 +149,8 @@ public record RecoveryRecord(
 
         /** One sentence. */
         public String describe(InstanceKey primary) {
-            return count.map(n -> Amount.of(n, "transaction")).orElse("a piece of log") + " that " + primary
-                    + " had written by " + executedBy + " reached no replica that answers: " + transactions;
+            return count.map(n -> Amount.of(n, "transaction")).orElse("a binary log range") + " that " + primary
+                    + " had written by " + executedBy + " did not arrive at any reachable replica: " + transactions;
         }
     }
 

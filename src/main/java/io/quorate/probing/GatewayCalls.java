@@ -65,7 +65,8 @@ final class GatewayCalls {
         if (cause instanceof CallFailed failed) {
             return failed.reason().failure();
         }
-        return new ProbeFailure(ProbeFailure.Kind.SERVER_ERROR, "the probe failed by a fault of ours: " + cause, false);
+        return new ProbeFailure(
+                ProbeFailure.Kind.SERVER_ERROR, "the probe failed with an internal error: " + cause, false);
     }
 
     /** Carries a checked exception through a future. */

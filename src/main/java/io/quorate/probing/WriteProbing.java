@@ -100,7 +100,7 @@ public final class WriteProbing {
             boolean isNews = last == null || !trial.began().isBefore(last.plus(SELDOM));
             if (trial.result() == WriteTrial.Result.NOT_TRIED && isNews) {
                 complainedAt = trial.began();
-                LOG.warn("it is not known whether a primary can write [instance={}] {}", key, trial.message());
+                LOG.warn("the write probe was inconclusive [instance={}] {}", key, trial.message());
             }
         }
     }

@@ -17,7 +17,7 @@ public final class FilterReport {
     public static void start(ActorSystem<?> system, ReadModel readModel, Supplier<NamedFilters> filters) {
         FilterWatch watch = new FilterWatch(ROUNDS);
         PeriodicTask.each(
-                EVERY, system, "Filters were not looked through", () -> round(system, readModel, filters, watch));
+                EVERY, system, "Failed to check the recovery filters", () -> round(system, readModel, filters, watch));
     }
 
     private static void round(

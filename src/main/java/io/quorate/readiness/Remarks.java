@@ -59,14 +59,14 @@ final class Remarks {
         String then = member.instance()
                 .flatMap(Instance::group)
                 .map(group -> group.isPrimary()
-                        ? "its replication group elects another primary by itself, if most of it is left"
-                        : "its replication group goes on without it, if most of it is left")
-                .orElse("nothing has to be repaired");
+                        ? "Group Replication elects a new primary if a majority of members remains"
+                        : "its replication group continues if a majority of members remains")
+                .orElse("no recovery is needed");
         return member.observation()
                 .failure()
                 .map(failure -> member.key()
                         + (failure.isUnreachable()
-                                ? " does not answer; "
+                                ? " is unreachable; "
                                 : " cannot be read: " + failure.message() + "; ")
                         + then);
     }
@@ -82,7 +82,7 @@ final class Remarks {
         return Heirs.of(head.key(), fleet.state().recoveries().recoveries())
                 .filter(heir -> head.isCoPrimary() && !head.isLastCheckValid())
                 .map(heir -> head.key() + " was replaced by " + heir
-                        + "; start it, and it replicates from there by itself, read-only");
+                        + "; once started, it rejoins automatically as a read-only replica");
     }
 
     private String replaced(Member head, InstanceKey heir) {
@@ -92,9 +92,9 @@ final class Remarks {
                 .findFirst()
                 .map(quarantined -> "it has transactions that " + heir + " never had ("
                         + quarantined.own().toLine() + "); save them: quorate-client export-transactions " + key
-                        + ", then build it anew: quorate-client rejoin " + key + " --clone")
-                .orElse((head.isLastCheckValid() ? "" : "once it answers again, ")
-                        + "let it replicate from there: quorate-client " + returning(head, heir));
+                        + ", then rebuild it: quorate-client rejoin " + key + " --clone")
+                .orElse((head.isLastCheckValid() ? "" : "once it is reachable again, ")
+                        + "make it a replica: quorate-client " + returning(head, heir));
         return key + " was replaced by " + heir + "; " + then;
     }
 
@@ -109,8 +109,8 @@ final class Remarks {
         boolean isClosed =
                 cluster.size() > 1 && !heads.isEmpty() && heads.stream().allMatch(Remarks::isSeenClosed);
         return isClosed
-                ? Optional.of("nobody can write: the primary " + heads.get(0).key()
-                        + " is read-only; open it: quorate-client set-writeable "
+                ? Optional.of("writes are unavailable: the primary "
+                        + heads.get(0).key() + " is read-only; run: quorate-client set-writeable "
                         + heads.get(0).key())
                 : Optional.empty();
     }

@@ -81,9 +81,8 @@ public final class ClusterView {
 
     /** What to answer who wants something written down for it while it has no id. */
     public String whyItHasNoId() {
-        return "it is not certain yet that " + name()
-                + " is a cluster of its own: its servers were discovered, or have left"
-                + " another one, a short while ago";
+        return name() + " is not yet confirmed as a separate cluster: its servers were discovered, or left another"
+                + " cluster, only recently";
     }
 
     /** The alias that it claims and another cluster has. */

@@ -93,11 +93,11 @@ final class Inheritance {
     /** Its timeline tells how it left the servers; what is wrong with them is diagnosed like any other failure. */
     private void giveUp(RecoveryRecord broken, Map<InstanceKey, Observation> observations, Instant now) {
         AbandonRecovery closing = Abandonment.of(broken, now);
-        LOG.warn("Recovery {} was broken off and is not carried on: {}", broken.uid(), closing.reason());
+        LOG.warn("Recovery {} was interrupted and will not be resumed: {}", broken.uid(), closing.reason());
         List<RecordSteps.Step> steps = new ArrayList<>();
         steps.add(new RecordSteps.Step(
                 now,
-                "closed, since no other node could carry it on within " + TAKE_OVER_WITHIN.toSeconds() + " s: "
+                "abandoned because no other node could resume it within " + TAKE_OVER_WITHIN.toSeconds() + " s: "
                         + closing.reason()));
         Remains.of(broken, observations).forEach(sentence -> steps.add(new RecordSteps.Step(now, "left: " + sentence)));
         tell(new RecordSteps(broken.uid(), steps));
@@ -120,8 +120,8 @@ final class Inheritance {
     }
 
     private void letGo(RecoveryRecord owed, Instant now) {
-        String sentence = "the hooks after the recovery may never have run: node " + owed.node()
-                + " stopped, and no other led within " + HOOKS_WITHIN.toMinutes() + " minutes";
+        String sentence = "the post-recovery hooks may not have run: node " + owed.node()
+                + " stopped, and there was no other leader within " + HOOKS_WITHIN.toMinutes() + " minutes";
         LOG.warn("Recovery {}: {}", owed.uid(), sentence);
         tell(new RecordSteps(owed.uid(), List.of(new RecordSteps.Step(now, sentence))));
         tell(new SettleHooks(owed.uid()));

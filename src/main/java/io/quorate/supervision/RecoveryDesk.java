@@ -241,7 +241,7 @@ final class RecoveryDesk {
                 .filter(r -> r.blocks(kind, key, topology.name()))
                 .findFirst()
                 .map(r -> "recovery " + r.id() + " of " + r.failure().key() + " ("
-                        + r.failure().analysis() + ") was told to stop and still runs");
+                        + r.failure().analysis() + ") was cancelled but is still running");
         if (lesser.isPresent()) {
             cancelLesser(key);
             closeOrphans(key, topology.name(), kind, now);
@@ -250,7 +250,8 @@ final class RecoveryDesk {
                 .anyMatch(r -> r.getValue().key().equals(key)
                         && history().recovery(r.getKey()).isEmpty());
         return isBeingAnnounced
-                ? Optional.of("its failure is still being announced (" + HookPoint.ON_FAILURE_DETECTION.key() + ")")
+                ? Optional.of(
+                        "its failure detection hooks are still running (" + HookPoint.ON_FAILURE_DETECTION.key() + ")")
                 : lesser;
     }
 
@@ -297,7 +298,7 @@ final class RecoveryDesk {
 
     /** Nobody else would: to the log it is this leader's. Carried on once, so that a fault that comes again has an end. */
     private void close(RecoveryRecord open, Running ended, Topology topology, Instant now) {
-        context.getLog().warn("Recovery {} of {} has stopped and is not over", open.uid(), ended.key());
+        context.getLog().warn("Recovery {} of {} exited without recording a result", open.uid(), ended.key());
         if (ended.isRest() || topology.member(ended.key()).isEmpty()) {
             environment.recovery().log().propose(Abandonment.of(open, now));
         } else {
@@ -366,7 +367,8 @@ final class RecoveryDesk {
     private void cancelLesser(InstanceKey failed) {
         running.values().stream()
                 .filter(other -> other.kind().filter(RecoveryDesk::givesWay).isPresent())
-                .forEach(other -> other.recovery().tell(new Recovery.Cancel(failed + " has failed, and comes first")));
+                .forEach(other ->
+                        other.recovery().tell(new Recovery.Cancel("the failure of " + failed + " takes priority")));
     }
 
     /** Records of lesser recoveries that nobody works on, since an answer of the log was lost. */
@@ -390,7 +392,7 @@ final class RecoveryDesk {
         if (objection.equals(objections.put(failure.key(), objection))) {
             return;
         }
-        context.getLog().warn("{} of {} is not repaired: {}", failure.analysis(), failure.key(), objection);
+        context.getLog().warn("{} of {} is not recovered: {}", failure.analysis(), failure.key(), objection);
         long blocker = history()
                 .blockerOf(kind, failure.key(), failure.clusterName(), now)
                 .map(RecoveryRecord::id)

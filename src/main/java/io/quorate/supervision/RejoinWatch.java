@@ -142,7 +142,7 @@ public final class RejoinWatch {
             return;
         }
         if (isLeftToUs(returnee, instance) && isOpen(returnee.heir())) {
-            LOG.info("{} is back, and is to rejoin below {}", returnee.key(), returnee.heir());
+            LOG.info("{} is reachable again; rejoining it below {}", returnee.key(), returnee.heir());
             if (isAstray) {
                 stop(returnee);
             } else {
@@ -177,7 +177,7 @@ public final class RejoinWatch {
                     if (failure == null) {
                         conclude(returnee, report);
                     } else {
-                        LOG.warn("{} could not be let rejoin", returnee.key(), failure);
+                        LOG.warn("Automatic rejoin of {} failed", returnee.key(), failure);
                     }
                 });
     }
@@ -196,8 +196,8 @@ public final class RejoinWatch {
             attempt(returnee, anew);
             return;
         }
-        String words = "All data of " + returnee.key() + " are to be replaced by a copy, since " + refusal.reason()
-                + ". Unless something supervises its process, start it when it has stopped";
+        String words = "All data on " + returnee.key() + " will be replaced by a clone, because " + refusal.reason()
+                + ". If mysqld has no supervisor process, start it after it shuts down";
         LOG.warn("{}", words);
         var unused = with.log()
                 .propose(new RecordSteps(returnee.recovery().uid(), List.of(new RecordSteps.Step(now(), words))))

@@ -34,7 +34,7 @@ final class Remains {
             return "was not seen by this node";
         }
         if (!seen.isLastCheckValid()) {
-            return "does not answer";
+            return "is unreachable";
         }
         Instance instance = seen.instance().get();
         String writable = instance.isReadOnly() ? "read-only" : "writable";

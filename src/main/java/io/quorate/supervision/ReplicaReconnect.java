@@ -118,7 +118,7 @@ final class ReplicaReconnect {
         }
         boolean isConnected = replica.reconnectReplication(channel.name(), CONNECT_LIMIT);
         isUnfinished = false;
-        LOG.info("{} {} its source", replica.key(), isConnected ? "is connected again to" : "could not connect to");
+        LOG.info("{} {} its source", replica.key(), isConnected ? "reconnected to" : "could not connect to");
         return isConnected
                 ? ForcedReconnect.Result.CONNECTED
                 : readChannel()

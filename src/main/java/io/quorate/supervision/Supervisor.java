@@ -280,7 +280,7 @@ public final class Supervisor extends AbstractBehavior<Supervisor.Command> {
                         .tell(new Ended.NotAttempted(
                                 "",
                                 recover.failed() + " is not recovered yet: " + obstacle + ", for more than "
-                                        + OBSTACLE_PATIENCE.toSeconds() + " s; ask again when that is over"));
+                                        + OBSTACLE_PATIENCE.toSeconds() + " s; retry when that has finished"));
             }
         });
         return this;

@@ -38,7 +38,7 @@ class ClusterPolicyIT {
             // Matches no server, but takes a backtracking matcher hours to find that out.
             await(client.policies().set(id, Map.of("neverPromote", ".*".repeat(30) + "x")));
             fixture.primary().kill();
-            fixture.awaitLogged("is not repaired: the policy of the cluster", "recoverPrimary");
+            fixture.awaitLogged("is not recovered: the policy of the cluster", "recoverPrimary");
             fixture.awaitRounds(1);
             assertThat(fixture.recoveries()).isEmpty();
             assertThat(await(client.clusters().why(id)).failures())

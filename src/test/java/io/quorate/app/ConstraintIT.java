@@ -181,7 +181,7 @@ class ConstraintIT {
                 FailoverFixture.waiting("the timeline says what is waited for")
                         .until(() -> fixture.recoveries().stream()
                                 .flatMap(recovery -> fixture.steps(recovery).stream())
-                                .anyMatch(step -> step.startsWith("nobody can write before this is over")));
+                                .anyMatch(step -> step.startsWith("writes are unavailable until this step finishes")));
                 assertThat(Inspection.of(replica).isReadOnly()).isTrue();
                 lock.execute("UNLOCK TABLES");
             }
@@ -212,7 +212,7 @@ class ConstraintIT {
             GtidSet missing = Inspection.of(silent)
                     .received()
                     .subtract(Inspection.of(telling).received());
-            nobodyWasPromotedFor(fixture, recovery, silent.key() + " received cannot be had from it", missing);
+            nobodyWasPromotedFor(fixture, recovery, silent.key() + " received cannot be copied from it", missing);
         }
     }
 
@@ -240,7 +240,7 @@ class ConstraintIT {
             RecoveryRecord recovery = fixture.awaitRecovery();
             GtidSet missing = fixture.received(fixture.servers().replicas()).values().stream()
                     .reduce(written, GtidSet::subtract);
-            nobodyWasPromotedFor(fixture, recovery, "reached no replica that answers", missing);
+            nobodyWasPromotedFor(fixture, recovery, "did not arrive at any reachable replica", missing);
 
             fixture.node().edit(Map.of("FailMasterPromotionOnKnownLoss", false));
             fixture.node().reload();

@@ -83,7 +83,7 @@ class DuringRecoveryIT {
 
             RecoveryRecord recovery = fixture.awaitRecovery();
             assertThat(watch.splitBrains()).isEmpty();
-            assertLeftInCharge(fixture, recovery, "the primary came back while its replicas were cut off");
+            assertLeftInCharge(fixture, recovery, "the primary came back while the replicas' I/O threads were stopped");
         }
     }
 

@@ -270,7 +270,7 @@ final class FailoverFixture implements AutoCloseable {
     RecoveryRecord awaitSettled(RecoveryRecord recovery) {
         waiting("the hooks after recovery " + recovery.id() + " are over")
                 .until(() -> !recorded(recovery).owesHooks()
-                        && steps(recovery).stream().anyMatch(step -> step.startsWith("the recovery ends")));
+                        && steps(recovery).stream().anyMatch(step -> step.startsWith("recovery finished")));
         return recorded(recovery);
     }
 

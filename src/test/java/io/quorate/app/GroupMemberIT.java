@@ -84,10 +84,11 @@ class GroupMemberIT {
                         .contains(first.key());
                 await("nobody is told that nothing is wrong")
                         .atMost(PATIENCE)
-                        .untilAsserted(() -> assertThat(node.operator().remarks(second.key()))
-                                .contains(
-                                        second.key() + " does not answer; its replication group goes on without it, if"
-                                                + " most of it is left"));
+                        .untilAsserted(
+                                () -> assertThat(node.operator().remarks(second.key()))
+                                        .contains(
+                                                second.key()
+                                                        + " is unreachable; its replication group continues if a majority of members remains"));
             }
             assertThat(replica.replication().source()).contains(first.key());
             await("the replica is connected to the other member")

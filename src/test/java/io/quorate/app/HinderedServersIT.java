@@ -73,7 +73,7 @@ class HinderedServersIT {
             awaitEnd(fixture, DiagnosisCode.STUCK_REPLICA);
 
             try (Connection backup = lock(primary, "FLUSH TABLES WITH READ LOCK")) {
-                fixture.awaitDiagnosis(primary, "MasterCannotWrite", "It is not replaced while it answers");
+                fixture.awaitDiagnosis(primary, "MasterCannotWrite", "ReplacePrimaryThatCannotWrite");
                 FailoverFixture.waiting("it is announced")
                         .until(() -> fixture.detections().stream()
                                 .anyMatch(d -> d.failure().analysis().equals("MasterCannotWrite")));

@@ -199,7 +199,7 @@ class IntermediateIT {
             RecoveryRecord first = fixture.awaitRecovery();
             assertThat(first.result().orElseThrow().isSuccessful()).isFalse();
             assertThat(first.result().orElseThrow().errors())
-                    .anySatisfy(error -> assertThat(error).contains("cancelled", "has failed, and comes first"));
+                    .anySatisfy(error -> assertThat(error).contains("cancelled", "takes priority"));
             RecoveryRecord second = fixture.awaitRecovery(2);
             assertThat(second.kind()).isEqualTo(RecoveryKind.PRIMARY);
             assertThat(Duration.between(second.startedAt(), second.ended().orElseThrow()))

@@ -92,7 +92,7 @@ class InterruptedDemoIT {
     void whileTheyRun() throws IOException, InterruptedException {
         start("-Dquorate.cache=" + usualCache());
 
-        interruptWhen(() -> said("Ctrl-C ends everything"));
+        interruptWhen(() -> said("Ctrl-C stops"));
 
         assertNothingIsLeft();
         assertThat(output).content().doesNotContain(" INFO ");
@@ -102,7 +102,7 @@ class InterruptedDemoIT {
     void duringAFailover() throws IOException, InterruptedException {
         start("-Dquorate.cache=" + usualCache(), "--failover");
 
-        interruptWhen(() -> said(" begins on "));
+        interruptWhen(() -> said(" started on "));
 
         assertNothingIsLeft();
         assertThat(output).content().doesNotContain(" INFO ").doesNotContain(" WARN ");
@@ -146,7 +146,7 @@ class InterruptedDemoIT {
         assertThat(work.resolve("tmp")).isEmptyDirectory();
         assertThat(output)
                 .content()
-                .contains("Killing the leading node", "has both rows", "One recovery, on ")
+                .contains("Killing the Raft leader", "has both rows", "One recovery, on ")
                 .doesNotContain(" INFO ")
                 .doesNotContain(" WARN ");
     }

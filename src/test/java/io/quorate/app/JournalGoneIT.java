@@ -99,7 +99,7 @@ class JournalGoneIT {
                         .contains(
                                 "could not be written for " + GONE_SECONDS + " s",
                                 "MySQL schema quorate at",
-                                "The other nodes go on");
+                                "The other nodes continue");
             }
         }
     }

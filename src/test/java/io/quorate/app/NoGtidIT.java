@@ -124,7 +124,7 @@ class NoGtidIT {
             assertThat(recovery.result().orElseThrow().lostReplicas()).containsExactly(behind.key());
             assertThat(fixture.steps(recovery))
                     .anySatisfy(step -> assertThat(step)
-                            .startsWith("lost: " + behind.key() + ": it has got to ")
+                            .startsWith("lost: " + behind.key() + ": it is at ")
                             .endsWith("(AutoPseudoGTID)"));
         }
     }

@@ -156,7 +156,7 @@ class PlannedTakeoverIT {
                 assertThat(answer.path("Code").asText()).isEqualTo("ERROR");
                 assertThat(answer.path("Message").asText())
                         .contains("the takeover was rolled back")
-                        .contains("takes writes again");
+                        .contains("is writable again");
                 assertThat(fixture.writable()).containsExactly(primary);
                 slow.get();
                 fixture.awaitRows(50);
@@ -198,7 +198,7 @@ class PlannedTakeoverIT {
             SandboxServer primary = fixture.primary();
             fixture.awaitRows(10);
             JsonNode answer = fixture.operator().read("graceful-master-takeover-auto/" + at(primary));
-            assertThat(answer.path("Message").asText()).contains("written to nevertheless", "takes writes again");
+            assertThat(answer.path("Message").asText()).contains("exempt from read_only", "is writable again");
             assertThat(fixture.writable()).containsExactly(primary);
             fixture.awaitRows(10);
             fixture.assertReplicasUntouched();

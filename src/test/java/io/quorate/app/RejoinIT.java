@@ -220,7 +220,7 @@ class RejoinIT {
                             .read(path(former) + "?clone=true")
                             .path("Message")
                             .asText())
-                    .contains("CLONE_ADMIN", "GRANT it there");
+                    .contains("CLONE_ADMIN", "GRANT it to the topology account");
             assertThat(former.queryOne("SHOW DATABASES LIKE 'lonely'")).isPresent();
 
             former.execute("SET GLOBAL super_read_only = 0", "GRANT CLONE_ADMIN ON *.* TO quorate@'%'");

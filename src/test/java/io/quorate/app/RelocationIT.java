@@ -101,7 +101,7 @@ class RelocationIT {
                             "ALTER USER 'lowly'@'%' ACCOUNT LOCK",
                             "SET GLOBAL super_read_only = 1");
             String sentence = fixture.isRefused("relocate/%s/%s", "low", "replica1");
-            assertThat(sentence).contains("see it replicate").contains("; then: stop replication, replicate from ");
+            assertThat(sentence).contains("verify replication").contains("; then: stop replication, replicate from ");
             assertThat(fixture.sourceOf("low")).isEqualTo("primary");
             fixture.isConsistent();
             fixture.checksumsAgree();

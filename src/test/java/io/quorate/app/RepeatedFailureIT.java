@@ -35,8 +35,8 @@ class RepeatedFailureIT {
                             .view()
                             .blockedRecoveries(Instant.now())
                             .isEmpty());
-            fixture.awaitDiagnosis(second, "DeadMaster", "replicas testify to it");
-            fixture.awaitLogged("DeadMaster of " + second.key() + " is not repaired", "promoted by recovery");
+            fixture.awaitDiagnosis(second, "DeadMaster", "replicas confirm the failure");
+            fixture.awaitLogged("DeadMaster of " + second.key() + " is not recovered", "promoted by recovery");
             fixture.awaitRounds(1);
             BlockedRecovery blocked = fixture.node()
                     .readModel()

@@ -75,7 +75,7 @@ class ServerOperationsIT {
         fixture.does("flush-binary-logs/%s", "primary");
         assertThat(fixture.isRefused("purge-binary-logs/%s/latest", "primary")).contains("may still be needed");
         assertThat(fixture.isRefused("purge-binary-logs/%s/nonsense.000001", "primary"))
-                .contains("no binary log");
+                .contains("is not a binary log");
         fixture.does("start-replica/%s", "replica1");
         await("replicas have read beyond " + file)
                 .atMost(PATIENCE)

@@ -26,7 +26,7 @@ class SwitchesIT {
 
             fixture.primary().kill();
 
-            fixture.awaitDiagnosis(fixture.primary(), "DeadMaster", "replicas testify to it");
+            fixture.awaitDiagnosis(fixture.primary(), "DeadMaster", "replicas confirm the failure");
             assertThat(fixture.diagnoses())
                     .filteredOn(diagnosis ->
                             diagnosis.key().equals(fixture.primary().key()))
@@ -47,7 +47,7 @@ class SwitchesIT {
 
             fixture.primary().kill();
 
-            fixture.awaitDiagnosis(fixture.primary(), "DeadMaster", "replicas testify to it");
+            fixture.awaitDiagnosis(fixture.primary(), "DeadMaster", "replicas confirm the failure");
             fixture.awaitRounds(ROUNDS);
             fixture.assertNothingWasDone();
             assertThat(fixture.detections()).isEmpty();
@@ -76,9 +76,9 @@ class SwitchesIT {
 
             fixture.primary().kill();
 
-            fixture.awaitDiagnosis(fixture.primary(), "DeadMaster", "replicas testify to it");
+            fixture.awaitDiagnosis(fixture.primary(), "DeadMaster", "replicas confirm the failure");
             fixture.awaitLogged(
-                    "DeadMaster of " + fixture.primary().key() + " is not repaired", "recoveries are disabled");
+                    "DeadMaster of " + fixture.primary().key() + " is not recovered", "recoveries are disabled");
             fixture.awaitRounds(ROUNDS);
             fixture.assertNothingWasDone();
             assertThat(fixture.detections()).isNotEmpty();
@@ -114,9 +114,9 @@ class SwitchesIT {
         try (FailoverFixture fixture = start(Map.of("RecoverMasterClusterFilters", List.of("alias=another")))) {
             fixture.primary().kill();
 
-            fixture.awaitDiagnosis(fixture.primary(), "DeadMaster", "replicas testify to it");
+            fixture.awaitDiagnosis(fixture.primary(), "DeadMaster", "replicas confirm the failure");
             fixture.awaitLogged(
-                    "DeadMaster of " + fixture.primary().key() + " is not repaired", "RecoverMasterClusterFilters");
+                    "DeadMaster of " + fixture.primary().key() + " is not recovered", "RecoverMasterClusterFilters");
             fixture.awaitRounds(ROUNDS);
             fixture.assertNothingWasDone();
             assertThat(fixture.detections()).isNotEmpty();

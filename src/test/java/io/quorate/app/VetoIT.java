@@ -54,8 +54,8 @@ class VetoIT {
             RecoveryRecord recovery = fixture.awaitRecovery();
             assertThat(recovery.successor()).isEmpty();
             assertThat(recovery.result().orElseThrow().errors())
-                    .anySatisfy(reason ->
-                            assertThat(reason).contains("vetoed by PreFailoverProcesses", "ran longer than 1 s"));
+                    .anySatisfy(
+                            reason -> assertThat(reason).contains("vetoed by PreFailoverProcesses", "timeout of 1 s"));
             fixture.assertReplicasUntouched();
         }
     }

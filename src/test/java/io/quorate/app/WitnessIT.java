@@ -24,7 +24,7 @@ class WitnessIT {
 
             fixture.primary().kill();
 
-            fixture.awaitDiagnosis(fixture.primary(), "DeadMaster", "No replica testifies to the failure: 2 stopped");
+            fixture.awaitDiagnosis(fixture.primary(), "DeadMaster", "No replica confirms the failure: 2 stopped");
             fixture.awaitRounds(ROUNDS);
             fixture.awaitFailingFor(fixture.primary(), LONG);
             fixture.assertNothingWasDone();
@@ -48,7 +48,7 @@ class WitnessIT {
 
             fixture.primary().link().orElseThrow().stall();
 
-            fixture.awaitDiagnosis(fixture.primary(), "DeadMaster", "No replica testifies to the failure: 2 stopped");
+            fixture.awaitDiagnosis(fixture.primary(), "DeadMaster", "No replica confirms the failure: 2 stopped");
             fixture.awaitRounds(ROUNDS);
             fixture.awaitFailingFor(fixture.primary(), LONG);
             fixture.assertNothingWasDone();

@@ -169,7 +169,7 @@ class CommandLineTest {
         assertThat(run("relocat", "db2")).isEqualTo(2);
         assertThat(terminal.complained()).contains("did you mean relocate");
         assertThat(run("clusters", "shop")).isEqualTo(2);
-        assertThat(terminal.complained()).contains("what is 'shop' for?");
+        assertThat(terminal.complained()).contains("unexpected argument 'shop'");
     }
 
     @Test
@@ -197,11 +197,11 @@ class CommandLineTest {
         assertThat(run("relocate", "db2", "db3", "--dry-run")).isZero();
         assertThat(run("recover", "db1", "--dry-run")).isZero();
         assertThat(terminal.printed())
-                .endsWith("To have it done: the same without --dry-run, once the server has failed");
+                .endsWith("To run the plan, repeat the command without --dry-run, once the server has failed");
         assertThat(run("tag", "db1", "x", "--dry-run")).isEqualTo(2);
-        assertThat(terminal.complained()).contains("tag cannot be shown beforehand; nothing was done");
+        assertThat(terminal.complained()).contains("tag does not support --dry-run; nothing was done");
         assertThat(run("recover", "db1", "--plan", "a1")).isEqualTo(2);
-        assertThat(terminal.complained()).contains("recover goes by no plan; nothing was done");
+        assertThat(terminal.complained()).contains("recover does not support --plan; nothing was done");
         assertThat(run("relocate", "db2", "db3", "--plan", "a1")).isZero();
         assertThat(run("relocate", "db2", "db3", "--plan")).as("which one?").isZero();
         assertThat(node.paths())
@@ -233,7 +233,7 @@ class CommandLineTest {
               + db2
             Risk: db3 lags
 
-            Nothing was changed. To have it done: the same with --plan a1 in place of --dry-run\
+            Nothing was changed. To run the plan, repeat the command with --plan a1 in place of --dry-run\
             """);
     }
 
@@ -244,7 +244,7 @@ class CommandLineTest {
                 Reply.ok("{\"PlanId\":\"a1\",\"Operation\":\"repoint db2:3306\",\"Steps\":[],\"Tree\":\"\","
                         + "\"Left\":[],\"Risks\":[]}"));
         assertThat(run("repoint", "db2", "--dry-run")).isZero();
-        assertThat(terminal.printed()).endsWith("\nNothing was changed, and nothing has to be.");
+        assertThat(terminal.printed()).endsWith("\nNothing was changed; no change is needed.");
     }
 
     @Test
@@ -299,7 +299,7 @@ class CommandLineTest {
 
             NoProblem  db3:3306  It lags
               nobody could take over
-              not repaired: recoveries are disabled\
+              not recovered: recoveries are disabled\
             """);
     }
 

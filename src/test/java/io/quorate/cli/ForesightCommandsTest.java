@@ -68,7 +68,7 @@ class ForesightCommandsTest {
                 not_ready orders no filter for automatic recovery covers the cluster db1:3306, alias 'orders' \
                 (RecoverMasterClusterFilters)
                 ready orders db2:3306 would take over from db1:3306
-                idle_entry RecoverMasterClusterFilters: "ordres" finds no cluster that is known""");
+                idle_entry RecoverMasterClusterFilters: "ordres" matches no known cluster""");
     }
 
     @Test
@@ -82,10 +82,10 @@ class ForesightCommandsTest {
                            do: quorate-client policy orders set recoverPrimary=true; or add
                                "orders" to RecoverMasterClusterFilters on every node, and reload
                                them (SIGHUP)
-                           warning: after db2:3306 nobody is left to be promoted (db3:3306: it
+                           warning: no promotion candidate is left after db2:3306 (db3:3306: it
                                     has no binary log)
-                           warning: db3:3306 does not log what is replicated: nobody can get
-                                    from there what others lack""");
+                           warning: db3:3306 does not log replicated transactions: other
+                                    replicas cannot catch up from there""");
     }
 
     @Test
@@ -96,8 +96,8 @@ class ForesightCommandsTest {
                 "why",
                 "orders");
         assertThat(terminal.printed()).startsWith("""
-                db1:3306 (dead primary) is NOT repaired: no filter for automatic recovery covers
-                the cluster db1:3306, alias 'orders' (RecoverMasterClusterFilters)
+                db1:3306 (dead primary) is NOT recovered: no filter for automatic recovery
+                covers the cluster db1:3306, alias 'orders' (RecoverMasterClusterFilters)
                   ok  kind""");
         assertThat(terminal.printed()).contains("""
 
@@ -112,7 +112,7 @@ class ForesightCommandsTest {
         assertThat(terminal.printed())
                 .as("open gates name what governs them, too")
                 .contains("\n  ok  global_switch    recoveries are enabled (disable-global-recoveries)\n");
-        assertThat(terminal.printed()).endsWith("\n\nNo recovery of orders is remembered");
+        assertThat(terminal.printed()).endsWith("\n\nNo recovery of orders is recorded");
         assertThat(terminal.printed().lines()).allMatch(line -> line.length() <= 80);
     }
 
@@ -135,14 +135,13 @@ class ForesightCommandsTest {
     void aFaultOfTheProgramIsOneLineThatCanBeReported() {
         assertThat(terminal.run(Map.of(), Arrays.asList("readiness", null))).isEqualTo(1);
         assertThat(terminal.complained())
-                .startsWith(
-                        "quorate-client: a fault of this program; please report it: NullPointerException at io.quorate.")
+                .startsWith("quorate-client: internal error; please report it: NullPointerException at io.quorate.")
                 .hasLineCount(1);
     }
 
     @Test
     void whyDoesNotCallACompleteClusterWellWhereNobodyCanWrite() {
         run(WhyDocument.of(READY, List.of("nobody can write: …"), List.of(), RecoveryHistory.EMPTY), "why", "orders");
-        assertThat(terminal.printed()).startsWith("nobody can write: …\n\nIf db1:3306 died now, it would be repaired");
+        assertThat(terminal.printed()).startsWith("nobody can write: …\n\nIf db1:3306 died now, it would be recovered");
     }
 }

@@ -131,7 +131,7 @@ class ServerProgramTest {
                 Reply.ok("{\"PlanId\":\"a1\",\"Operation\":\"stop it\",\"Steps\":[{\"Key\":" + SampleNode.key("db2")
                         + ",\"What\":\"stop replication\"}]}"));
         assertThat(run("-noop -c stop-slave -i db2")).isZero();
-        assertThat(terminal.printed()).endsWith("To have it done: the same without -noop");
+        assertThat(terminal.printed()).endsWith("To run the plan, repeat the command without -noop");
     }
 
     @Test

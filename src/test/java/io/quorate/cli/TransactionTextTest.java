@@ -23,7 +23,7 @@ class TransactionTextTest {
                         "COMMIT;",
                         "",
                         "-- u:6, committed at 2026-01-01T12:00:01Z, bin.000007:99",
-                        "-- NOT HERE: it is compressed; mysqlbinlog can show it",
+                        "-- NOT EXPORTED: it is compressed; mysqlbinlog can show it",
                         "");
     }
 }

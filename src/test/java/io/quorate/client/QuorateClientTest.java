@@ -111,7 +111,7 @@ class QuorateClientTest {
                 client(ClientSettings.of(one.address(), two.address()).withPatience(Duration.ZERO));
         assertThatThrownBy(() -> await(client.clusters().all()))
                 .isInstanceOf(QuorateException.NoLeader.class)
-                .hasMessageContaining(one.address() + "/api wants other credentials (401)")
+                .hasMessageContaining(one.address() + "/api requires valid credentials (401)")
                 .hasMessageContaining(two.address() + "/api does not answer");
     }
 

@@ -138,7 +138,7 @@ class MembershipIT {
         assertThat(keys.read(newcomer, "kept")).isEqualTo("1");
         Outcome unknown = commands.at(asked, "remove", "nobody:1");
         assertThat(unknown.status()).isNotZero();
-        assertThat(unknown.output()).contains("no node nobody:1 belongs to the group");
+        assertThat(unknown.output()).contains("node nobody:1 is not a member of the Raft cluster");
     }
 
     private void leadershipIsHandedOverAndASnapshotTaken() {
@@ -187,7 +187,8 @@ class MembershipIT {
         old.start();
         group.await(
                 old + " is refused",
-                () -> left.said().contains("belongs to group") && old.said().contains("belongs to group"));
+                () -> left.said().contains("belongs to Raft cluster")
+                        && old.said().contains("belongs to Raft cluster"));
         assertThat(old.isHealthy()).isFalse();
         assertThat(Statistics.voterHosts(left)).containsExactly(left.raftAddress());
         old.kill();

@@ -118,7 +118,7 @@ class MysqlGroupIT {
         assertThat(follower.process().exitValue()).isEqualTo(1);
         assertThat(follower.said())
                 .contains("could not be written for 8 s (RaftBackendGoneSeconds)")
-                .contains("The other nodes go on");
+                .contains("The other nodes continue");
         KEYS.write(GROUP.others(follower).get(0), "without", "1");
         link.mend();
         follower.start();
@@ -141,7 +141,7 @@ class MysqlGroupIT {
         clone.start();
         GROUP.awaitHealthy();
         GROUP.await("the clone votes", () -> Statistics.voters(leader) == SIZE);
-        assertThat(clone.said()).contains("the journal is that of node");
+        assertThat(clone.said()).contains("the journal belongs to node");
         assertThat(KEYS.read(clone, "copied")).isEqualTo("1");
     }
 

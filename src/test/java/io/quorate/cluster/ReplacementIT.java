@@ -125,7 +125,7 @@ class ReplacementIT {
         // The configuration of before also names it as a voter, with the disk it had: that one goes first, then it is
         // let in.
         awaitMembers(members, configured);
-        assertThat(clone.said()).contains("the journal is that of node " + original.raftAddress());
+        assertThat(clone.said()).contains("the journal belongs to node " + original.raftAddress());
         KEYS.write(clone, "cloned", "4");
         // It counts: without the original, only it and the leader are left.
         original.kill();

@@ -37,7 +37,7 @@ class LeaderDiesDuringRecoveryIT {
     private Path folder;
 
     @ParameterizedTest(name = "after a step that says \"{0}\"")
-    @ValueSource(strings = {"begins on", "stop the I/O thread", "forget its source", "replicate from"})
+    @ValueSource(strings = {"started on", "stop the I/O thread", "reset replication", "replicate from"})
     @Tag("smoke")
     void theNextLeaderEndsTheRecovery(String step) throws IOException, InterruptedException {
         ServerDistribution distribution = ServerDistribution.preferred().get(0);
@@ -79,7 +79,7 @@ class LeaderDiesDuringRecoveryIT {
                         && !r.path("isSuccessful").asBoolean())
                 .allSatisfy(broken -> assertThat(
                                 broken.path("acknowledgement").path("comment").asText())
-                        .contains("did not bring it to its end"));
+                        .contains("did not finish the recovery"));
     }
 
     /** What the nodes agreed on and what they logged. */
@@ -101,7 +101,7 @@ class LeaderDiesDuringRecoveryIT {
         ObjectMapper json = new ObjectMapper();
         for (DemoConfiguration.Place place : places) {
             ObjectNode values = (ObjectNode) json.readTree(Files.readString(place.file()));
-            if (step.equals("begins on")) {
+            if (step.equals("started on")) {
                 values.putArray("PreFailoverProcesses").add("sleep 3");
             }
             Files.writeString(place.file(), json.writeValueAsString(values));

@@ -127,9 +127,8 @@ class HookCommandTest {
         HookCommand command = HookCommand.parse(HookPoint.PRE_FAILOVER, 2, "echo " + written);
         assertThat(command.findings())
                 .singleElement()
-                .hasToString(
-                        "PreFailoverProcesses hook 2: %s is no placeholder and stays as it is; %s was perhaps meant"
-                                .formatted(written, meant));
+                .hasToString("PreFailoverProcesses hook 2: " + written + " is not a placeholder and is left unchanged;"
+                        + " did you mean " + meant + "?");
     }
 
     @Test

@@ -144,7 +144,7 @@ class HookFormsTest {
 
         assertThat(result).isInstanceOf(HookResult.Passed.class);
         assertThat(result.veto()).isEmpty();
-        assertThat(events).anyMatch(line -> line.endsWith("saying: no (ignored)"));
+        assertThat(events).anyMatch(line -> line.endsWith("last output: no (ignored)"));
     }
 
     @Test
@@ -194,7 +194,7 @@ class HookFormsTest {
 
         assertThat(result.outcomes().get(0).ending()).isEqualTo(new HookOutcome.Detached());
         assertThat(result.veto()).isEmpty();
-        assertThat(events).anyMatch(line -> line.contains("not waited for: later: exit 1"));
+        assertThat(events).anyMatch(line -> line.contains("asynchronously: later: exit 1"));
     }
 
     static HookForm command(String text, HookTerms terms) {

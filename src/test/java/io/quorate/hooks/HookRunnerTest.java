@@ -81,7 +81,7 @@ class HookRunnerTest {
             assertThat(failed.first().tail()).isEqualTo("first\nnot today\n");
             assertThat(failed.reason())
                     .startsWith("PreFailoverProcesses: hook 2 exited with status 3 after 0.")
-                    .endsWith("s, saying: not today");
+                    .endsWith("s, last output: not today");
         });
         assertThat(folder.resolve("third")).doesNotExist();
     }
@@ -145,7 +145,7 @@ class HookRunnerTest {
         Files.createFile(go);
         seen.clear();
         HookEvent late = Optional.ofNullable(seen.poll(20, TimeUnit.SECONDS)).orElseThrow();
-        assertThat(late.describe()).contains("hook 1 exited with status 5").endsWith("saying: went");
+        assertThat(late.describe()).contains("hook 1 exited with status 5").endsWith("last output: went");
     }
 
     @Test

@@ -75,7 +75,7 @@ class WebhookTest {
 
         assertThat(result.veto().orElseThrow())
                 .contains("was answered with status 403")
-                .contains("saying: *** is not allowed at ***");
+                .contains("last output: *** is not allowed at ***");
         assertThat(events).noneMatch(line -> line.contains("s3cr3t") || line.contains("hidden"));
     }
 
@@ -161,7 +161,7 @@ class WebhookTest {
 
         HookResult result = run(HookPoint.PRE_FAILOVER, Contexts.deadPrimary(), HookTerms.PLAIN);
 
-        assertThat(result.veto().orElseThrow()).contains("was not answered (nobody listens there");
+        assertThat(result.veto().orElseThrow()).contains("was not answered (connection refused");
         assertThat(events).anyMatch(line -> line.contains("127.0.0.1:" + port));
     }
 

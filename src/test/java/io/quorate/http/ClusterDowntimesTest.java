@@ -105,12 +105,12 @@ class ClusterDowntimesTest {
         TestNode.Seen refused = send("PUT", DOWNTIME, "{\"reason\":\"new switch\"}");
         assertThat(refused.status()).isEqualTo(409);
         assertThat(refused.json().path("detail").asText())
-                .startsWith("it is not certain yet that db1:3306 is a cluster");
+                .startsWith("db1:3306 is not yet confirmed as a separate cluster");
         assertThat(node.get("/api/begin-cluster-downtime/shop/eva/why")
                         .json()
                         .path("Message")
                         .asText())
-                .startsWith("it is not certain yet");
+                .startsWith("not yet confirmed");
         assertThat(send("PUT", "clusters/nothing/downtime", "{\"reason\":\"x\"}")
                         .status())
                 .isEqualTo(404);

@@ -61,10 +61,10 @@ class OperationAnswersTest {
         assertThat(said(
                         new TakeSource(DB3),
                         List.of(DB3),
-                        Map.of(DB2, "db2:3306: see it replicate: failed"),
+                        Map.of(DB2, "db2:3306: verify replication: failed"),
                         "take-master/db3/3306"))
                 .startsWith("Not done: ")
-                .endsWith("db2:3306: see it replicate: failed; moved before, and left there: db3:3306");
+                .endsWith("db2:3306: verify replication: failed; moved before, and left there: db3:3306");
     }
 
     @Test

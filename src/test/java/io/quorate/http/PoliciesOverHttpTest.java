@@ -134,6 +134,6 @@ class PoliciesOverHttpTest {
     void aClusterThatMayBePartOfAnotherHasNoPolicyOfItsOwnYet() {
         TestNode.Seen seen = send("PATCH", "clusters/pay1:3306/policy", "{\"settings\":{}}");
         assertThat(seen.status()).isEqualTo(409);
-        assertThat(seen.json().path("detail").asText()).contains("not certain yet");
+        assertThat(seen.json().path("detail").asText()).contains("not yet confirmed");
     }
 }

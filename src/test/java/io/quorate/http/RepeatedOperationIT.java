@@ -178,7 +178,7 @@ class RepeatedOperationIT {
         CompletableFuture<HttpResponse<String>> andAgain = ask(leader().orElseThrow(), RELOCATE);
         HttpResponse<String> other =
                 ask(leader().orElseThrow(), "/api/relocate/db3/3306/db2/3306").join();
-        assertThat(other.body()).contains("request id r1 was used already, to ");
+        assertThat(other.body()).contains("request id r1 was already used to ");
         assertThat(moves()).isLessThanOrEqualTo(1);
         mayGoOn.countDown();
         assertThat(again.join().statusCode()).as(again.join().body()).isEqualTo(200);
@@ -201,7 +201,8 @@ class RepeatedOperationIT {
         HttpResponse<String> again = ask(follower(), RELOCATE).join();
         assertThat(again.statusCode()).isEqualTo(500);
         assertThat(again.body())
-                .contains("It is not known whether this took effect: " + first.address() + " began it under");
+                .contains("It is not known whether this took effect: " + first.address()
+                        + " started the operation under");
         HttpResponse<String> inNewTerms = CLIENT.sendAsync(
                         HttpRequest.newBuilder(URI.create(leader().orElseThrow().uri() + "/api/v2/operations"))
                                 .header("Idempotency-Key", "r1")

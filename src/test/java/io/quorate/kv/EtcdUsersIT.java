@@ -28,7 +28,7 @@ class EtcdUsersIT {
             try (KeyValueStore store = connect(server, "root", "verkehrt")) {
                 assertThatThrownBy(() -> store.write(StoreContract.of("mysql/master/orders", "db2", 6)))
                         .isInstanceOf(StoreException.class)
-                        .hasMessageContaining("etcd does not let root in")
+                        .hasMessageContaining("etcd authentication failed for root")
                         .hasMessageNotContaining("verkehrt");
             }
             try (KeyValueStore store = connect(server, "", "")) {

@@ -109,8 +109,8 @@ class SettingTest {
                         .objection())
                 .isEmpty();
         assertThat(KindRule.of(RecoveryKind.WRITABILITY, here.recovery()).objection())
-                .contains(
-                        "a read-only primary is left closed; openReadOnlyPrimary of the cluster's policy lets it be opened");
+                .contains("recovery of a read-only primary is disabled; openReadOnlyPrimary of the"
+                        + " cluster's policy enables it");
         assertThat(here.analysis().recoversNonWritable()).isFalse();
     }
 
@@ -179,6 +179,6 @@ class SettingTest {
                 ConfiguredPolicy.DEFAULT.forCluster(Map.of("recoverPrimary", "true", "neverPromote", "db[23]"));
         assertThat(Readiness.of(Scenes.of("db1 primary writable\n+ db2\n+ db3", policy.recovery()))
                         .sentence())
-                .contains("db2:3306: neverPromote of the cluster's policy names it (db[23])");
+                .contains("db2:3306: it matches neverPromote of the cluster's policy (db[23])");
     }
 }

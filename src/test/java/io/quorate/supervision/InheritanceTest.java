@@ -133,7 +133,7 @@ class InheritanceTest {
         assertThat(steps())
                 .satisfiesExactly(
                         first -> assertThat(first)
-                                .contains("no other node could carry it on within 20 s", "db2:3306, db3:3306 had been"),
+                                .contains("no other node could resume it within 20 s", "stopped on db2:3306, db3:3306"),
                         second -> assertThat(second).isEqualTo("left: db2:3306 replicates from db1:3306, read-only"),
                         third -> assertThat(third)
                                 .isEqualTo("left: db3:3306 does not replicate from its source db1:3306, read-only"));
@@ -194,6 +194,6 @@ class InheritanceTest {
         inheritance.see(SEEN, START.plus(Duration.ofMinutes(11)));
         assertThat(done).isEmpty();
         assertThat(record().owesHooks()).isFalse();
-        assertThat(steps()).last().asString().contains("may never have run", "within 10 minutes");
+        assertThat(steps()).last().asString().contains("may not have run", "within 10 minutes");
     }
 }

@@ -233,12 +233,12 @@ class RejoinWatchTest {
         assertThat(asked)
                 .containsExactly(
                         "let db1:3306 rejoin below db2:3306",
-                        "replace ALL DATA of db1:3306 by a copy, and let it rejoin below db2:3306");
+                        "replace ALL DATA of db1:3306 with a clone, and let it rejoin below db2:3306");
         assertThat(steps())
                 .hasSize(2)
                 .first()
                 .asString()
-                .startsWith("All data of db1:3306 are to be replaced by a copy, since it has 1-7 of its own. ");
+                .startsWith("All data on db1:3306 will be replaced by a clone, because it has 1-7 of its own. ");
         assertThat(steps()).last().isEqualTo("db1:3306 rejoined: it replicates from db2:3306");
     }
 

@@ -278,8 +278,8 @@ class SupervisorTest {
                 .isInstanceOfSatisfying(
                         Ended.NotAttempted.class,
                         not -> assertThat(not.reason())
-                                .startsWith("db1:3306 is not recovered yet: its failure is still being announced"
-                                        + " (OnFailureDetectionProcesses)"));
+                                .startsWith("db1:3306 is not recovered yet: its failure detection hooks are still"
+                                        + " running (OnFailureDetectionProcesses)"));
     }
 
     @Test

@@ -43,8 +43,8 @@ final class HookTrial {
         out.accept("  " + hook.position() + "  " + hook.describe(sample.values(hook.point())));
         Duration limit = hook.terms().limit().orElse(settings.timeout());
         String terms = hook.isAsynchronous()
-                ? "nobody waits for it"
-                : "has " + limit.toMillis() / 1000.0 + " s; when it fails: " + meaning(hook);
+                ? "asynchronous"
+                : "timeout " + limit.toMillis() / 1000.0 + " s; on failure: " + meaning(hook);
         int attempts = hook.terms().attempts();
         out.accept("     " + terms + (attempts == 1 ? "" : "; up to " + attempts + " attempts"));
     }
@@ -73,13 +73,13 @@ final class HookTrial {
         boolean isGood = true;
         for (HookPoint point : points) {
             HookResult result = runner.run(point, sample.values(point), this::tell);
-            result.veto().ifPresent(why -> out.accept("=> would stop what was to happen: " + why));
+            result.veto().ifPresent(why -> out.accept("=> would veto the operation: " + why));
             isGood &= result.fold(passed -> true, failed -> false);
         }
         background.shutdown();
         try {
             if (!background.awaitTermination(patience.toMillis(), TimeUnit.MILLISECONDS)) {
-                out.accept("=> hooks that nobody waits for still run; not waited for any longer");
+                out.accept("=> asynchronous hooks are still running; no longer waiting");
             }
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();

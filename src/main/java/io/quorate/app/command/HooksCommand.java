@@ -45,8 +45,8 @@ public final class HooksCommand implements Runnable {
             description = {
                 "Without --event: lists the hooks with their texts filled in, and runs nothing. With it: runs them for"
                         + " real, on this machine, and prints how each ended; exit code 1 when one failed.",
-                "They are told that the command was " + SampleEvent.COMMAND + " and that servers of names nobody has"
-                        + " failed and took over."
+                "The hooks receive the command " + SampleEvent.COMMAND
+                        + " and fictitious names for the failed server and its successor."
             })
     int test(
             @Mixin ConfigFiles files,
@@ -117,7 +117,7 @@ public final class HooksCommand implements Runnable {
         return List.of(HookPoint.ofKey(event.get())
                 .orElseThrow(() -> new ParameterException(
                         spec.commandLine(),
-                        "--event " + event.get() + " is no list of hooks; expected all or one of "
+                        "--event " + event.get() + " is not a hook list; expected all or one of "
                                 + Arrays.stream(HookPoint.values())
                                         .map(HookPoint::key)
                                         .collect(Collectors.joining(", ")))));
@@ -126,7 +126,7 @@ public final class HooksCommand implements Runnable {
     private InstanceKey key(Optional<String> given, InstanceKey otherwise) {
         return given.map(text -> InstanceKey.parse(text, USUAL_PORT)
                         .orElseThrow(() -> new ParameterException(
-                                spec.commandLine(), "'" + text + "' is no server; expected HOST[:PORT]")))
+                                spec.commandLine(), "'" + text + "' is not a server address; expected HOST[:PORT]")))
                 .orElse(otherwise);
     }
 }

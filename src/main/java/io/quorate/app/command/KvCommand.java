@@ -64,9 +64,8 @@ public final class KvCommand implements Callable<Integer> {
         }
         spec.commandLine()
                 .getErr()
-                .println(
-                        "warning: --rmem=true: the log and the vote are lost when this node ends, and all keys when all"
-                                + " nodes end; --rmem=false keeps them");
+                .println("warning: --rmem=true: the Raft log and vote are lost when this node stops, and"
+                        + " all keys when all nodes stop; --rmem=false keeps them");
         // Ended nodes that are started anew are new nodes to the others, which admit them again.
         return Files.createTempDirectory("quorate-kv");
     }

@@ -52,8 +52,9 @@ public final class LocalCommand {
         }
         if (configuration.get().get(RaftKeys.RAFT_ENABLED) && !program.ignoresRaft()) {
             return refuse(
-                    "RaftEnabled: the configuration describes a node of a group, and this command would ask that"
-                            + " node alone. Use quorate-client, which finds the leader, or give -ignore-raft-setup",
+                    "RaftEnabled: the configuration describes a Raft cluster member, and this command"
+                            + " would query only that node. Use quorate-client, which finds the leader, or pass"
+                            + " -ignore-raft-setup",
                     err);
         }
         Settings http = ToHttp.settings(configuration.get());

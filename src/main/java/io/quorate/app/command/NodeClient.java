@@ -85,7 +85,7 @@ final class NodeClient {
             throw new IOException(
                     base() + " does not answer: " + TransportFailure.sentence(e)
                             + (e instanceof SSLException
-                                    ? "; name the authority of its certificate with --ca"
+                                    ? "; specify its CA certificate with --ca"
                                     : "; name another node with --url"),
                     e);
         }
@@ -119,7 +119,9 @@ final class NodeClient {
             return JSON.readTree(response.body());
         } catch (JsonProcessingException e) {
             throw new IOException(
-                    base() + " answers " + response.statusCode() + " and no JSON; is it a node of a group?", e);
+                    base() + " returned status " + response.statusCode()
+                            + " without JSON; check that it is a Raft cluster member",
+                    e);
         }
     }
 
@@ -162,7 +164,7 @@ final class NodeClient {
         String address = Endpoints.withoutPassword(given());
         if (address.startsWith("unix:")) {
             throw new IllegalArgumentException(
-                    address + " is a socket, and nodes are asked over the network here: --url http://HOST:PORT");
+                    address + " is a Unix socket, and this command needs a TCP address: --url http://HOST:PORT");
         }
         String withScheme = address.contains("://") ? address : "http://" + address;
         return withScheme.replaceAll("/+$", "").replaceAll("/api$", "");

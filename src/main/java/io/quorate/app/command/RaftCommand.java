@@ -19,7 +19,7 @@ import picocli.CommandLine.Spec;
         subcommands = {RecoverCommand.class, SkipEntryCommand.class})
 public final class RaftCommand implements Runnable {
 
-    private static final String MEMBER = "Its id or its address; the usual port may be left out.";
+    private static final String MEMBER = "Node ID or address; the default port may be omitted.";
 
     @Spec
     @SuppressWarnings("NullAway.Init") // picocli sets it before a command runs

@@ -43,15 +43,14 @@ final class RecoverCommand implements Callable<Integer> {
         if (!ToRaft.isGroup(configuration.get())) {
             spec.commandLine()
                     .getErr()
-                    .println(
-                            "quorate: RaftEnabled is false in the configuration that was read, so there is no group to recover."
-                                    + " Name the node's own file with --config");
+                    .println("quorate: RaftEnabled is false in the configuration that was read, so there"
+                            + " is no Raft cluster to recover. Name the node's own file with --config");
             return 1;
         }
         try (StoppedNode node = StoppedNode.open(configuration.get())) {
             out.println(node.describe());
             if (!isAccepted) {
-                out.println("Nothing was changed. To go on, repeat the command with --accept-data-loss.");
+                out.println("Nothing was changed. To proceed, repeat the command with --accept-data-loss.");
                 return 2;
             }
             out.println(node.foundAnew());

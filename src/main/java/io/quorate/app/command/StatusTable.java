@@ -76,7 +76,7 @@ final class StatusTable {
 
     private static String state(JsonNode member) {
         if (!member.path("admitted").asBoolean()) {
-            return "not heard of";
+            return "no contact";
         }
         return member.path("active").asBoolean() ? "active" : "silent";
     }

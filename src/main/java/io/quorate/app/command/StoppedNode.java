@@ -176,8 +176,9 @@ final class StoppedNode implements AutoCloseable {
                 new Entry.Membership(new io.quorate.raft.core.membership.Configuration(group, List.of(self))));
         write(List.of(
                 new Write.HardState(term, Optional.of(settings.node())), new Write.Splice(index, List.of(entry))));
-        return "Done: group " + group + ", member " + settings.node() + ". Start this node; when it leads, empty the"
-                + " RaftDataDir of each other node, start it, and let it in with \"quorate raft add HOST:PORT\".";
+        return "Done: Raft cluster " + group + ", member " + settings.node()
+                + ". Start this node; when it is the leader, empty the RaftDataDir of each other node, start it,"
+                + " and add it with \"quorate raft add HOST:PORT\".";
     }
 
     private static <T> T await(CompletableFuture<T> future) {

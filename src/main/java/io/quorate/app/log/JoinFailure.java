@@ -25,17 +25,17 @@ public final class JoinFailure {
                 .map(Peer::toString)
                 .toList();
         String listed = others.isEmpty() ? "" : "It looked for " + String.join(", ", others) + " (RaftNodes). ";
-        String asked = joiner.map(one -> one.answers().stream()
-                        .collect(Collectors.joining(", ", "It asked to be let in (RaftJoin): ", ". ")))
+        String asked = joiner.map(one ->
+                        one.answers().stream().collect(Collectors.joining(", ", "It asked to join (RaftJoin): ", ". ")))
                 .orElse("");
-        return begin + listed + asked + "Do they run, and do they reach this node at "
-                + ToRaft.advertised(configuration) + "?" + remedy(joiner);
+        return begin + listed + asked + "Check that those nodes are running and can reach this node at "
+                + ToRaft.advertised(configuration) + "." + remedy(joiner);
     }
 
     private static String remedy(Optional<Joiner> joiner) {
         return joiner.isPresent()
-                ? " Name members of the group in RaftJoin, by the addresses of their HTTP, or let this node in from one of"
-                        + " them: quorate raft add"
+                ? " List the HTTP addresses of Raft cluster members in RaftJoin, or add this node from a"
+                        + " member: quorate raft add"
                 : "";
     }
 }

@@ -84,7 +84,7 @@ public final class Joiner implements Runnable {
     public void run() {
         try {
             if (isMember()) {
-                LOG.info("This node belongs to the group");
+                LOG.info("This node is a member of the Raft cluster");
                 rounds.shutdown();
             } else if (roundsToWait > 0) {
                 roundsToWait--;
@@ -119,11 +119,11 @@ public final class Joiner implements Runnable {
             boolean isTaken = answer.statusCode() == 200 && !answer.body().contains("\"ok\":false");
             String said = isTaken ? "agreed" : "refused: " + shortened(reason(answer.body()));
             answers.put(member, said);
-            LOG.info("Asked {} to let this node in: {}", member, said);
+            LOG.info("Join request sent to {}: {}", member, said);
             return isTaken;
         } catch (IOException | IllegalArgumentException e) {
             answers.put(member, "cannot be reached: " + ErrorText.of(e));
-            LOG.info("{} cannot be asked to let this node in: {}", member, ErrorText.of(e));
+            LOG.info("Join request to {} failed: {}", member, ErrorText.of(e));
             return false;
         }
     }

@@ -99,9 +99,9 @@ final class JournalMonitor extends AbstractBehavior<JournalMonitor.Command> {
             case WAIT -> {}
             case HAND_OVER -> handOver();
             case END -> {
-                node.end("the database of the log could not be written for " + limit.toSeconds()
+                node.end("the Raft log database could not be written for " + limit.toSeconds()
                         + " s (RaftBackendGoneSeconds): " + reason()
-                        + " The other nodes go on; start this one again when its database is back");
+                        + " The other nodes continue; restart this node when its database is back");
                 return Behaviors.stopped();
             }
         }
@@ -117,7 +117,7 @@ final class JournalMonitor extends AbstractBehavior<JournalMonitor.Command> {
     }
 
     private void handOver() {
-        LOG.warn("The database of the log cannot be written: {} Another node should lead", reason());
+        LOG.warn("The Raft log database cannot be written: {} Another node should become the leader", reason());
         node.tell(Optional.of(reason()));
         node.handOver();
     }
@@ -135,7 +135,7 @@ final class JournalMonitor extends AbstractBehavior<JournalMonitor.Command> {
         asking = false;
         if (answered.trouble().isEmpty()) {
             if (trouble.isPresent()) {
-                LOG.info("The database of the log can be written again");
+                LOG.info("The Raft log database is writable again");
             }
             outage.isOver(System.nanoTime());
         }

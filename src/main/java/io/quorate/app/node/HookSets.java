@@ -44,8 +44,8 @@ record HookSets(HookRunner common, Map<String, HookRunner> sets, Optional<String
         HookRunner set = sets.get(name);
         if (set == null && !name.isEmpty()) {
             LOG.warn(
-                    "HookSets has no '{}' on this node, which the policy of a cluster names: the hooks outside of sets are"
-                            + " run instead",
+                    "A cluster policy names the hook set '{}', which is not in HookSets on this node;"
+                            + " running the default hooks instead",
                     name);
         }
         return set == null ? this : set::run;

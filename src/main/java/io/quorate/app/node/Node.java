@@ -130,7 +130,7 @@ public final class Node implements AutoCloseable {
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
         } catch (ExecutionException | TimeoutException e) {
-            system.log().warn("The node did not end in order: {}", ErrorText.of(e));
+            system.log().warn("The node did not shut down cleanly: {}", ErrorText.of(e));
         }
     }
 }

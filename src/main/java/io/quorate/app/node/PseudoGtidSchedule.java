@@ -26,6 +26,6 @@ final class PseudoGtidSchedule {
                         .map(ClusterView::topology)
                         .toList(),
                 new SecureRandom()::nextLong);
-        PeriodicTask.each(MarkerInjection.EVERY, system, "Markers were not written", injection::round);
+        PeriodicTask.each(MarkerInjection.EVERY, system, "Pseudo-GTID injection failed", injection::round);
     }
 }

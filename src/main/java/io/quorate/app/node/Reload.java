@@ -46,16 +46,15 @@ record Reload(LiveConfiguration configuration, Audit audit, Executor blocking) i
                 .filter(Finding::isError)
                 .map(Finding::toString)
                 .collect(Collectors.joining("; "));
-        LOG.error("Configuration not taken over: {}", errors);
-        return new Outcome(false, "Configuration not taken over, the node goes on with what it has: " + errors);
+        LOG.error("Reload failed: {}", errors);
+        return new Outcome(false, "Reload failed; the previous configuration stays active: " + errors);
     }
 
     private static String sentence(List<String> effective, List<String> needRestart) {
         if (effective.isEmpty() && needRestart.isEmpty()) {
-            return "Configuration read again: nothing has changed";
+            return "Configuration reloaded: nothing has changed";
         }
-        return "Configuration read again"
-                + (effective.isEmpty() ? "" : "; in force now: " + String.join(", ", effective))
+        return "Configuration reloaded" + (effective.isEmpty() ? "" : "; now active: " + String.join(", ", effective))
                 + (needRestart.isEmpty() ? "" : "; after a restart: " + String.join(", ", needRestart));
     }
 }

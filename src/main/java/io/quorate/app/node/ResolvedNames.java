@@ -51,7 +51,7 @@ record ResolvedNames(HostnameResolver resolver, Executor blocking) implements Ho
                             try {
                                 return List.of(InetAddress.getAllByName(host));
                             } catch (UnknownHostException e) {
-                                throw new IllegalStateException("the name service does not know " + host, e);
+                                throw new IllegalStateException("cannot resolve " + host, e);
                             }
                         },
                         blocking)

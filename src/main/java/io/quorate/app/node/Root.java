@@ -326,7 +326,7 @@ final class Root {
     }
 
     private Behavior<Command> onFailed(Failed failed) {
-        context.getLog().error("The node ends: {}", failed.reason());
+        context.getLog().error("The node is stopping: {}", failed.reason());
         promises.fail(failed.reason());
         return Behaviors.stopped();
     }

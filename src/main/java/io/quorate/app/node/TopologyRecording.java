@@ -39,13 +39,13 @@ final class TopologyRecording {
                 for (RecordTopologies change : TopologyRecorder.changes(readModel.view(), now)) {
                     log.propose(change).whenComplete((outcome, failure) -> {
                         if (failure != null) {
-                            system.log().warn("Topologies were not recorded: {}", ErrorText.of(failure));
+                            system.log().warn("Failed to record the topology history: {}", ErrorText.of(failure));
                         }
                     });
                 }
             }
         };
-        PeriodicTask.each(LOOKS_EVERY, system, "Topologies were not recorded", look);
+        PeriodicTask.each(LOOKS_EVERY, system, "Failed to record the topology history", look);
     }
 
     /** Counted from the newest record, so that a new leader goes on where the last one stopped. */

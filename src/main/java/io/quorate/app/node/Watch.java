@@ -162,7 +162,7 @@ final class Watch {
         PeriodicTask.each(
                 ForsakenRecoveries.EVERY,
                 context.getSystem(),
-                "It was not seen to recoveries that nobody works on",
+                "Cleanup of orphaned recoveries failed",
                 new ForsakenRecoveries(log, work, clock)::look);
         PeriodicTask.each(
                 PendingReplicas.EVERY,

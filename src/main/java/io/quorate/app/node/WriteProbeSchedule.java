@@ -57,7 +57,7 @@ final class WriteProbeSchedule {
             PeriodicTask.each(
                     configuration.duration(TopologyKeys.WRITE_PROBE_SECONDS),
                     system,
-                    "It was not tried whether primaries can write",
+                    "Failed to run the write probes",
                     trials::round);
         });
     }

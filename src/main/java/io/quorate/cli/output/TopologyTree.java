@@ -52,8 +52,9 @@ public final class TopologyTree {
             lines.add(style.paint(finding.code(), findingTone(finding)) + "  " + finding.server() + "  "
                     + finding.description());
             finding.flaws().forEach(flaw -> lines.add("  " + flaw));
-            String why =
-                    finding.refusal().map(refusal -> "not repaired: " + refusal).orElse(finding.action());
+            String why = finding.refusal()
+                    .map(refusal -> "not recovered: " + refusal)
+                    .orElse(finding.action());
             if (finding.flaws().isEmpty() || finding.refusal().isPresent()) {
                 lines.add("  " + style.paint(why, Tone.FAINT));
             }

@@ -61,7 +61,7 @@ final class MysqlConnections {
         try {
             connection.abort(Runnable::run);
         } catch (SQLException e) {
-            LOG.debug("Cutting a connection failed; the server will notice by itself", e);
+            LOG.debug("Failed to abort a connection; the server will time it out", e);
         }
     }
 }

@@ -121,7 +121,7 @@ final class MysqlOwnership {
         close();
         verify(lock());
         held().connection().commit();
-        LOG.info("Journal's lock was lost with its connection, and taken again [{}]", store);
+        LOG.info("Reacquired the journal lock after its connection was lost [{}]", store);
     }
 
     private boolean isHeldBy(Session session) {
@@ -154,7 +154,7 @@ final class MysqlOwnership {
             session.text("SELECT RELEASE_LOCK(" + lockName + ")");
             session.connection().close();
         } catch (SQLException e) {
-            LOG.debug("Lock connection is broken; the server releases the lock by itself", e);
+            LOG.debug("Lock connection is broken; the server releases the lock automatically", e);
             MysqlConnections.cut(session.connection());
         }
     }

@@ -29,7 +29,7 @@ final class MysqlServerCheck {
             return;
         }
         String finding = variable + " is " + value + " on the server of " + store
-                + ", so a crash of its host can take acknowledged events";
+                + ", so a crash of its host can lose acknowledged events";
         if (!allowUnsafe) {
             throw new JournalException(finding + ". Set it to 1 (SET GLOBAL " + variable
                     + " = 1, and in the server's configuration file), or accept the loss with the setting"

@@ -124,7 +124,7 @@ final class FileOwnership implements AutoCloseable {
             channel.close();
         } catch (IOException e) {
             // The lock ends with the process at the latest.
-            LOG.warn("Lock file was not closed in order [{}]", file, e);
+            LOG.warn("Lock file was not closed cleanly [{}]", file, e);
         } finally {
             HELD_HERE.remove(file);
         }

@@ -31,7 +31,7 @@ public final class SqliteFile {
         String type = Files.getFileStore(directory).type();
         if (NETWORK.contains(type)) {
             throw new JournalException("The journal in " + store + " would be on a network file system (" + type
-                    + "), where locks and syncs do not hold what they promise. Put it on a local disk.");
+                    + "), where file locks and fsync are unreliable. Put it on a local disk.");
         }
     }
 
@@ -51,9 +51,9 @@ public final class SqliteFile {
         if (!Files.exists(file)) {
             if (wasCreated) {
                 LOG.warn(
-                        "{} held a journal before and is gone: this node begins with nothing. Other nodes of its group fill it"
-                                + " again; a node that is alone has lost what it knew, unless you stop it now and put a copy"
-                                + " there",
+                        "The journal {} is missing: this node starts empty. A Raft cluster member is"
+                                + " rebuilt by the other nodes; a standalone node has lost its state unless you"
+                                + " stop it now and restore a backup",
                         store);
             }
             return;

@@ -43,7 +43,7 @@ final class SqliteLibrary {
             boolean unused = SQLiteJDBCLoader.initialize();
         } catch (Exception e) {
             LOG.info(
-                    "The library of SQLite cannot be loaded from {} ({}). The temporary directory is used",
+                    "The SQLite library cannot be loaded from {} ({}). Using the temporary directory",
                     own,
                     e.toString());
         } finally {
@@ -61,7 +61,7 @@ final class SqliteLibrary {
                 }
             });
         } catch (IOException e) {
-            LOG.debug("Libraries left behind were not looked for [{}]", folder, e);
+            LOG.debug("Failed to search for stale SQLite libraries [{}]", folder, e);
         }
         dead.forEach(SqliteLibrary::remove);
     }
@@ -78,7 +78,7 @@ final class SqliteLibrary {
             }
             Files.deleteIfExists(own);
         } catch (IOException e) {
-            LOG.debug("A library of SQLite is left behind for now [{}]", own, e);
+            LOG.debug("Failed to delete a stale SQLite library [{}]", own, e);
         }
     }
 }

@@ -179,8 +179,9 @@ public final class SqliteStore implements JournalStore {
         String found = writer.text(pragma);
         if (!found.equals(expected)) {
             throw new JournalException("SQLite refuses the setting " + setting + " = " + expected + " for " + name
-                    + " (it stays at " + found + "), without which a power loss could take acknowledged events."
-                    + " Put the file on a local file system.");
+                    + " (it stays at " + found
+                    + "), without which a power failure could lose acknowledged events. Put the file on a"
+                    + " local file system.");
         }
     }
 
@@ -354,7 +355,7 @@ public final class SqliteStore implements JournalStore {
                 was.writer().connection().close();
                 LOG.debug("Journal closed [{}]", name);
             } catch (SQLException e) {
-                LOG.warn("Journal was not closed in order; it will be checked at the next start [{}]", name, e);
+                LOG.warn("Journal was not closed cleanly; it will be checked at the next start [{}]", name, e);
             } finally {
                 was.ownership().close();
             }

@@ -19,6 +19,7 @@ public final class JournalInUseException extends JournalException {
     /** Found out at a write: somebody else has become the writer since. */
     public static JournalInUseException takenOverBy(String store, String holder) {
         return new JournalInUseException("The journal in " + store + " was taken over by " + holder
-                + ". This process writes to it no more. Stop one of the two, then restart this one if it is to stay.");
+                + ". This process has stopped writing to it. Stop one of the two; to keep this process,"
+                + " restart it afterwards.");
     }
 }

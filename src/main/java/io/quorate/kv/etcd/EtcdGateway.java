@@ -57,7 +57,7 @@ final class EtcdGateway {
         Answer answer = ask("/v3/auth/authenticate", body);
         String fresh = answer.body().path("token").asText("");
         if (!answer.isOk() || fresh.isEmpty()) {
-            throw new StoreException("etcd does not let " + settings.user() + " in: " + explain(answer));
+            throw new StoreException("etcd authentication failed for " + settings.user() + ": " + explain(answer));
         }
         return fresh;
     }
@@ -76,7 +76,7 @@ final class EtcdGateway {
                     preferred = member;
                     return answer;
                 }
-                failures.add(uri.getAuthority() + " is in trouble: " + answer.excerpt());
+                failures.add(uri.getAuthority() + " returned a server error: " + answer.excerpt());
             } catch (StoreException e) {
                 failures.add(String.valueOf(e.getMessage()));
             }

@@ -71,7 +71,7 @@ public final class ZooKeeperStore implements KeyValueStore {
             return Optional.empty();
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
-            throw new StoreException("interrupted while ZooKeeper was asked", e);
+            throw new StoreException("interrupted while waiting for ZooKeeper", e);
         } catch (Exception e) { // Curator says no more of what it throws
             throw new StoreException(
                     publication.base() + " cannot be written: "

@@ -67,7 +67,7 @@ public final class ConnectionFactory {
         try {
             this.driver = new NonRegisteringDriver();
         } catch (SQLException e) {
-            throw new IllegalStateException("The driver cannot be made", e);
+            throw new IllegalStateException("Cannot create the JDBC driver", e);
         }
     }
 

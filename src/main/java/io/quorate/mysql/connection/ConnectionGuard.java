@@ -183,7 +183,7 @@ public final class ConnectionGuard {
     /** Whoever breaks a call off has waited long enough; for the server that is a time-out. */
     private ServerException exception(Exception error, Call<?> call) {
         if (isBrokenOff) {
-            String message = key + " had not answered when the call was broken off";
+            String message = key + " had not answered when the call was cancelled";
             return new ServerException(
                     new ProbeFailure(ProbeFailure.Kind.TIMEOUT, message, call.isPartial()), 0, error);
         }

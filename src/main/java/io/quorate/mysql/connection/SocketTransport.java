@@ -80,13 +80,13 @@ final class SocketTransport {
         socket = opened;
         if (isCut) {
             opened.close();
-            throw new SocketException("Broken off");
+            throw new SocketException("Connection aborted");
         }
     }
 
     /** Wraps the open connection when the server has agreed to encrypt. */
     Socket encrypt() throws IOException {
-        Trust agreed = trust.orElseThrow(() -> new SocketException("Encryption was not asked for"));
+        Trust agreed = trust.orElseThrow(() -> new SocketException("TLS was not requested"));
         SSLSocket encrypted = (SSLSocket) agreed.context().getSocketFactory().createSocket(raw(), host, port, true);
         SSLParameters parameters = encrypted.getSSLParameters();
         if (agreed.checksName()) {

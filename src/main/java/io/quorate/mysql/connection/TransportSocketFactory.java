@@ -70,7 +70,7 @@ public final class TransportSocketFactory implements SocketFactory {
 
     private SocketTransport handedOver() throws IOException {
         if (wire == null) {
-            throw new IOException("No wire was handed over to this thread");
+            throw new IOException("No transport is set for this thread");
         }
         return wire;
     }

@@ -96,7 +96,7 @@ final class JdbcWriteLine implements WriteLine {
             isOthersPossible = false;
             return write(line)
                     ? WriteTrial.written(key(), began)
-                    : WriteTrial.notTried(key(), began, key() + " is closed for writes");
+                    : WriteTrial.notTried(key(), began, key() + " is read-only");
         }
 
         /** Whoever began it has given it up by now; a server that only waits for a lock notices that. */

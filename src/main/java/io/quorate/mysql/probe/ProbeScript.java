@@ -245,7 +245,7 @@ public final class ProbeScript {
                     throw e;
                 }
                 if (refusedAt.put(part, System.nanoTime()) == null) {
-                    LOG.warn("[{}] does not tell [{}], which stays unknown: [{}]", key, part, e.getMessage());
+                    LOG.warn("[{}] failed to report [{}]; the value stays unknown: [{}]", key, part, e.getMessage());
                 }
             }
         }

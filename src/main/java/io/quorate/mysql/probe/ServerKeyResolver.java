@@ -26,9 +26,8 @@ public final class ServerKeyResolver {
     private static InstanceKey named(InstanceKey connected, ProbeRows reading, String variable) throws ServerException {
         String name = reading.variables().textOrEmpty(variable).trim();
         if (name.isEmpty()) {
-            String message =
-                    "%s has an empty %s, by which MySQLHostnameResolveMethod wants to know it; set it there, or use another method"
-                            .formatted(connected, variable);
+            String message = connected + " has an empty " + variable
+                    + ", which MySQLHostnameResolveMethod requires; set it on the server," + " or use another method";
             throw new ServerException(
                     new ProbeFailure(ProbeFailure.Kind.SERVER_ERROR, message, true),
                     0,

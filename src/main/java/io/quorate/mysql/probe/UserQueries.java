@@ -105,7 +105,7 @@ final class UserQueries {
 
     private void failed(Question question, String reason) {
         if (failedAt.put(question, System.nanoTime()) == null) {
-            LOG.warn("[{}] does not answer [{}]: [{}]", key, question.key(), reason);
+            LOG.warn("[{}] failed to run [{}]: [{}]", key, question.key(), reason);
         }
         if (!question.outlivesFailure()) {
             lastAnswers.remove(question);

@@ -57,7 +57,7 @@ public final class Addresses implements NameService {
             return answer.get(limit.toNanos(), TimeUnit.NANOSECONDS);
         } catch (TimeoutException e) {
             answer.cancel(true);
-            throw new SocketTimeoutException("the name service was asked for " + host + " and kept silent");
+            throw new SocketTimeoutException("the DNS lookup of " + host + " timed out");
         } catch (ExecutionException e) {
             throw unwrapped(e.getCause(), host);
         } catch (InterruptedException e) {

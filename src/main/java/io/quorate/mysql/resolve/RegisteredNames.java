@@ -46,7 +46,10 @@ public final class RegisteredNames {
             if (identification.of(alias).equals(identification.of(source))) {
                 return true;
             }
-            LOG.warn("{} is registered for {} and leads to another server: its own name is used", alias, source);
+            LOG.warn(
+                    "{} is registered for {} but resolves to another server; using the server's own name",
+                    alias,
+                    source);
         } catch (ServerException e) {
             LOG.warn("{} is registered for {}, whose own name is used: {}", alias, source, e.getMessage());
         }

@@ -75,7 +75,7 @@ public final class SourceIdentifier {
             answers.put(named, new Answer(own, now.plus(BELIEVED_FOR)));
             return own;
         } catch (ServerException e) {
-            LOG.debug("a replica follows {}, which cannot be asked for its own name: {}", named, e.getMessage());
+            LOG.debug("Cannot read the host name of the replication source {}: {}", named, e.getMessage());
             return answers.merge(
                             named,
                             new Answer(named, now.plus(AGAIN_AFTER)),

@@ -116,7 +116,7 @@ public final class Failures {
         }
         Throwable root = root(error);
         return switch (kind) {
-            case TIMEOUT -> key + " does not answer: " + firstLine(root);
+            case TIMEOUT -> key + " is unreachable: " + firstLine(root);
             case UNKNOWN_HOST -> "The name of " + key + " cannot be resolved to an address";
             case TLS ->
                 "No encrypted connection to " + key + ": "

@@ -18,7 +18,8 @@ public final class SqlText {
             char c = text.charAt(i);
             if (c == '\\' || Character.isISOControl(c)) {
                 throw new IllegalArgumentException(
-                        "Character %d of a name is U+%04X, which no statement may carry".formatted(i + 1, (int) c));
+                        "Character %d of a name is U+%04X, which is not allowed in a statement"
+                                .formatted(i + 1, (int) c));
             }
         }
         return "'" + text.replace("'", "''") + "'";

@@ -46,16 +46,15 @@ public final class ActionCalls implements ServerAction.Cases<Call> {
             throws ServerException {
         if (failing.errorNumber() != action.errorNumber()) {
             return Optional.of(
-                    "it fails with another error by now, " + failing.errorNumber() + ": " + failing.message());
+                    "it now fails with a different error, " + failing.errorNumber() + ": " + failing.message());
         }
         if (failing.gtid().isPresent()) {
             line.history().injectEmpty(failing.gtid().get());
             return Optional.empty();
         }
         if (action.byId()) {
-            return Optional.of(
-                    "the server does not tell which transaction fails, and with GTID_MODE = ON only one whose"
-                            + " id is known can be skipped; is performance_schema off?");
+            return Optional.of("the server does not report the GTID of the failing transaction, which is needed to"
+                    + " skip it with GTID_MODE = ON; check that performance_schema is on");
         }
         line.history().skipNext(action.channel());
         return Optional.empty();
@@ -122,9 +121,9 @@ public final class ActionCalls implements ServerAction.Cases<Call> {
                 .map(BinaryLogFile::name)
                 .findFirst()
                 .filter(oldest -> !oldest.equals(file))
-                .map(oldest ->
-                        "it kept " + oldest + " and what follows: somebody is still being sent it, or the server's"
-                                + " settings forbid it now; try again in a moment");
+                .map(oldest -> "it kept " + oldest
+                        + " and later files: a replica is still reading the file, or the server's settings"
+                        + " prevent the purge; retry shortly");
     }
 
     private static Optional<String> objection(BinaryLogs logs, ServerAction.PurgeBinaryLogs action)
@@ -132,7 +131,7 @@ public final class ActionCalls implements ServerAction.Cases<Call> {
         List<String> files = logs.list().stream().map(BinaryLogFile::name).toList();
         if (!files.contains(action.file())) {
             String range = files.isEmpty() ? "none at all" : files.get(0) + " to " + files.get(files.size() - 1);
-            return Optional.of("it has no binary log " + action.file() + " but " + range);
+            return Optional.of("it has no binary log " + action.file() + "; it has " + range);
         }
         if (action.mostReaders().isEmpty()) {
             return Optional.empty();
@@ -189,7 +188,8 @@ public final class ActionCalls implements ServerAction.Cases<Call> {
             Optional<ReplicationCredentials> credentials =
                     line.channelSettings().readCredentials(action.channel());
             if (credentials.isEmpty()) {
-                return Optional.of("the server tells no account for replication; is ReplicationCredentialsQuery set?");
+                return Optional.of(
+                        "the replication account cannot be read from the server; check ReplicationCredentialsQuery");
             }
             line.channelSettings().setCredentials(action.channel(), credentials.get());
             return Optional.empty();

@@ -25,7 +25,7 @@ final class ActionSql implements ServerAction.Cases<List<String>> {
     /** With GTID the id is read from the server when it is done. */
     @Override
     public List<String> skip(ServerAction.SkipTransaction action) {
-        return action.byId() ? injected("<the id of the transaction that fails>") : sql.skipNext(action.channel());
+        return action.byId() ? injected("<GTID of the failing transaction>") : sql.skipNext(action.channel());
     }
 
     @Override
@@ -50,7 +50,7 @@ final class ActionSql implements ServerAction.Cases<List<String>> {
 
     @Override
     public List<String> forgetErrant(ServerAction.ForgetErrant action) {
-        String kept = "<what it has executed then, without " + action.errant().toLine() + ">";
+        String kept = "<gtid_executed without " + action.errant().toLine() + ">";
         return List.of(sql.resetBinaryLogs(), Statements.setGtidPurged(kept));
     }
 

@@ -33,13 +33,13 @@ final class Alignment {
                 return Optional.empty();
             }
             Optional<String> why = channel.isEmpty()
-                    ? Optional.of("it has lost its source")
+                    ? Optional.of("it no longer has a source")
                     : channel.flatMap(StepCalls::whyStopped).or(() -> stopped(channel.get()));
             if (why.isPresent() || System.nanoTime() - end > 0) {
                 line.stopReplication(step.channel(), ReplicationThreads.BOTH);
-                return Optional.of(why.orElse("it has got to "
-                        + channel.map(c -> c.executedCoordinates().toString()).orElse("nowhere")
-                        + " and not to " + until));
+                return Optional.of(why.orElse("it has reached "
+                        + channel.map(c -> c.executedCoordinates().toString()).orElse("nowhere") + " instead of "
+                        + until));
             }
             pause.take(StepCalls.BETWEEN_LOOKS);
         }

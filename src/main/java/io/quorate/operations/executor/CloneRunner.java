@@ -50,7 +50,7 @@ final class CloneRunner {
     private static String withRemedy(ServerException e) {
         return e.getMessage()
                 + switch (e.errorNumber()) {
-                    case 1227 -> "; GRANT it there to this program's account";
+                    case 1227 -> "; GRANT it to the topology account on that server";
                     case 1142 ->
                         "; INSTALL PLUGIN clone SONAME 'mysql_clone.so' there, or GRANT INSERT ON mysql.plugin";
                     case 1126 -> "; this installation of MySQL lacks the clone plugin";
@@ -67,11 +67,12 @@ final class CloneRunner {
             return Optional.of(withRemedy(e));
         }
         String before = cloning.last().map(Copy::begun).orElse("");
-        String ended = "it took no copy";
+        String ended = "the clone did not start";
         try {
             if (!cloning.take(donor)) {
                 LOG.warn(
-                        "{} has copied {} and has stopped: nothing starts it again by itself; start it within {} min",
+                        "{} has cloned {} and shut down, and no supervisor process restarts it; start"
+                                + " it within {} min",
                         line.key(),
                         donor,
                         returnsWithin.toMinutes());
@@ -99,19 +100,19 @@ final class CloneRunner {
             }
             pause.take(BETWEEN_LOOKS);
         }
-        return Optional.of("it copies still; when it is done it has to be closed for writes, and to rejoin");
+        return Optional.of("the clone is still running; when it finishes, run set-read-only and rejoin on the server");
     }
 
     private Optional<String> trouble(Copy copy) {
         return copy.state() == Copy.State.DONE
                 ? Optional.empty()
-                : Optional.of("the copy broke off" + (copy.error().isEmpty() ? "" : ": " + copy.error())
-                        + "; its own data may be gone: repeat it");
+                : Optional.of("the clone was interrupted" + (copy.error().isEmpty() ? "" : ": " + copy.error())
+                        + "; the server's data may be lost: repeat the clone");
     }
 
     private String absent(ServerException last) {
-        return "it has not come back: nothing starts a server again after CLONE unless something supervises it (error"
-                + " 3707). Start it, then set-read-only " + line.key() + ", and rejoin " + line.key()
-                + " unless it replicates by then; the last try: " + last.getMessage();
+        return "it has not restarted: mysqld restarts after CLONE only under a supervisor process (error 3707)."
+                + " Start it, run set-read-only " + line.key() + ", then rejoin " + line.key()
+                + " unless it is replicating; last error: " + last.getMessage();
     }
 }

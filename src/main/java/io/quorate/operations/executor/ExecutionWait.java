@@ -25,7 +25,7 @@ final class ExecutionWait {
         while (!line.awaitExecuted(step.set(), left.compareTo(SLICE) < 0 ? left : SLICE)) {
             left = left.minus(SLICE);
             if (left.isNegative() || left.isZero()) {
-                return Optional.of("it has still not executed them");
+                return Optional.of("it has not executed the transactions yet");
             }
             ReplicationStatus status = line.readStatus();
             // With several channels it is not known which one delivers the set.

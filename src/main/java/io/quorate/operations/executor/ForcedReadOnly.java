@@ -75,7 +75,7 @@ public final class ForcedReadOnly {
                 waitForNobody();
             }
         } catch (ServerException e) {
-            LOG.debug("What keeps {} from being closed stays: {}", second.key(), e.getMessage());
+            LOG.debug("Failed to kill the sessions that block read_only on {}: {}", second.key(), e.getMessage());
         } finally {
             second.close();
         }

@@ -42,10 +42,10 @@ final class HistoryReset {
         ReplicationStatus now = status.read();
         Optional<GtidSet> executed = now.executed();
         if (executed.isEmpty()) {
-            return Optional.of("it does not say what it has executed");
+            return Optional.of("its gtid_executed is unknown");
         }
         if (runs(now)) {
-            return Optional.of("its replication runs");
+            return Optional.of("replication is running");
         }
         GtidSet kept = executed.get().subtract(errant);
         if (kept.equals(executed.get())) {
@@ -53,7 +53,7 @@ final class HistoryReset {
         }
         Optional<String> unwritten = diary.keep(key, kept);
         return unwritten.isPresent()
-                ? unwritten.map(why -> "what it shall count could not be written down: " + why)
+                ? unwritten.map(why -> "failed to store the GTID set to restore: " + why)
                 : replace(kept);
     }
 
@@ -80,7 +80,7 @@ final class HistoryReset {
     Optional<String> restore(GtidSet kept) throws ServerException {
         GtidSet present = status.read().executed().orElse(kept);
         if (!present.isEmpty()) {
-            return Optional.of("it counts as executed " + present.toLine());
+            return Optional.of("its gtid_executed is " + present.toLine());
         }
         Optional<String> failure = attempt(() -> history.setPurged(kept));
         if (failure.isPresent()) {
@@ -91,11 +91,11 @@ final class HistoryReset {
             diary.finished(key);
             return Optional.empty();
         }
-        return Optional.of("it counts as executed " + result.toLine() + " instead of " + kept.toLine());
+        return Optional.of("its gtid_executed is " + result.toLine() + " instead of " + kept.toLine());
     }
 
     private static String byHand(GtidSet kept) {
-        return "before it replicates again it must be told what it has executed: repeat the operation, or SET GLOBAL"
+        return "restore its GTID set before starting replication: repeat the operation, or SET GLOBAL"
                 + " gtid_purged = '" + kept.toLine() + "'";
     }
 

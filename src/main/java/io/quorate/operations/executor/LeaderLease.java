@@ -23,11 +23,11 @@ public record LeaderLease(ReplicatedLog log, long epoch, Optional<String> self) 
             return Optional.empty();
         }
         if (isUnsure(now)) {
-            return Optional.of("this node leads, but a majority has to confirm that");
+            return Optional.of("a majority has not confirmed this node's leadership");
         }
         return Optional.of(now.leader()
-                .map(leader -> "leadership has changed, " + leader + " leads now")
-                .orElse("this node does not lead"));
+                .map(leader -> "leadership has changed, " + leader + " is now the leader")
+                .orElse("this node is not the leader"));
     }
 
     /** A leader that was kept from running for a moment does not know whether it still leads until others answer. */

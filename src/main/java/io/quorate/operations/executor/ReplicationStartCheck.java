@@ -52,7 +52,7 @@ final class ReplicationStartCheck {
                 InstanceKey source = channel.get().source();
                 silences = answers(source) ? 0 : silences + 1;
                 if (silences == SILENCES) {
-                    return Optional.of("it does not replicate yet, since " + source + " does not answer");
+                    return Optional.of("it does not replicate yet, because " + source + " is unreachable");
                 }
             }
             pause.take(StepCalls.BETWEEN_LOOKS);

@@ -54,8 +54,9 @@ public record ServerStepsReport(Strand strand, List<StepReport> steps, List<Step
     public String stateLeft() {
         List<StepReport> done = steps.stream().filter(s -> s.outcome().isDone()).toList();
         List<Step> open = strand.steps().subList(steps.size(), strand.steps().size());
-        StringBuilder text = new StringBuilder(
-                failure().map(StepReport::describe).orElse(key() + ": " + (open.isEmpty() ? "all done" : "not begun")));
+        StringBuilder text = new StringBuilder(failure()
+                .map(StepReport::describe)
+                .orElse(key() + ": " + (open.isEmpty() ? "all done" : "not started")));
         if (!done.isEmpty()) {
             text.append("; done before: ")
                     .append(join(done.stream().map(StepReport::step).toList()));
@@ -73,7 +74,7 @@ public record ServerStepsReport(Strand strand, List<StepReport> steps, List<Step
         otherwise.stream()
                 .filter(s -> !s.outcome().isDone())
                 .findFirst()
-                .ifPresent(s -> text.append("; and in vain: ").append(s.describe()));
+                .ifPresent(s -> text.append("; also failed: ").append(s.describe()));
         return text.toString();
     }
 

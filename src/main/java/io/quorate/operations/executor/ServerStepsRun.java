@@ -109,7 +109,8 @@ final class ServerStepsRun implements Runnable {
         boolean hasFailed = all.stream().anyMatch(s -> !s.outcome().isDone());
         if (error != null && !hasFailed && all.size() < strand.steps().size()) {
             Step broken = strand.steps().get(all.size());
-            String reason = error instanceof TimeoutException ? "it does not end" : String.valueOf(error.getMessage());
+            String reason =
+                    error instanceof TimeoutException ? "the step did not finish" : String.valueOf(error.getMessage());
             all.add(new StepReport(
                     broken, shared.clock().instant(), Duration.ZERO, new StepOutcome.Failed(reason, broken.changes())));
         }

@@ -96,7 +96,7 @@ final class StepCalls implements Step.Cases<StepCalls.Call> {
         return () -> {
             Optional<GtidSet> wanted = readings.executed(step.key());
             if (wanted.isEmpty()) {
-                return Optional.of("it is not known what it has executed");
+                return Optional.of("its executed GTID set is unknown");
             }
             long end = System.nanoTime() + step.limit().toNanos();
             while (true) {
@@ -149,7 +149,7 @@ final class StepCalls implements Step.Cases<StepCalls.Call> {
     }
 
     private static Optional<String> notRead(Position position) {
-        return Optional.of("it is not known: " + position.describe());
+        return Optional.of("unknown coordinates: " + position.describe());
     }
 
     @Override
@@ -286,10 +286,9 @@ final class StepCalls implements Step.Cases<StepCalls.Call> {
     private Optional<String> progress(ReturnToSource step, ReplicationChannel now) {
         return readings.placeOf(step.key())
                 .filter(placed -> !placed.equals(now.executedCoordinates()))
-                .map(placed -> "it has executed the log of " + now.source() + " from " + placed + " to "
-                        + now.executedCoordinates() + " by now, and would execute the same changes twice below "
-                        + step.source()
-                        + ": it stays there");
+                .map(placed -> "it has since applied the binary log of " + now.source() + " from " + placed + " to "
+                        + now.executedCoordinates() + ", and would apply those changes twice below " + step.source()
+                        + ", so it is not moved back");
     }
 
     static ReplicationThreads threads(Step.Threads threads) {

@@ -17,9 +17,9 @@ public record StepReport(Step step, Instant startedAt, Duration took, StepOutcom
         if (outcome.isDone()) {
             return what + ": " + took.toMillis() + " ms";
         }
-        String unknown = outcome.isEffectUnknown() ? "; it may have happened nevertheless" : "";
+        String unknown = outcome.isEffectUnknown() ? "; it may still have taken effect" : "";
         return what
-                + (outcome.isFenced() ? ": not begun: " : ": failed after " + took.toMillis() + " ms: ")
+                + (outcome.isFenced() ? ": not started: " : ": failed after " + took.toMillis() + " ms: ")
                 + outcome.reason()
                 + unknown;
     }

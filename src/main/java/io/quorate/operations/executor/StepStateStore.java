@@ -15,7 +15,7 @@ public interface StepStateStore {
     StepStateStore NONE = new StepStateStore() {
         @Override
         public Optional<String> keep(InstanceKey key, GtidSet kept) {
-            return Optional.of("this plan keeps no diary");
+            return Optional.of("this plan has no store for step state");
         }
 
         @Override

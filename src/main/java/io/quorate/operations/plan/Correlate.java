@@ -55,8 +55,8 @@ public record Correlate(
     @Override
     public String describe() {
         return isRehearsal
-                ? "compare its log with that of " + with + " from the last marker on"
-                : "find where it has got to in the log of " + with + " (at most " + limit.toSeconds() + " s)";
+                ? "compare its log with that of " + with + " from the last Pseudo-GTID entry"
+                : "find its position in the binary log of " + with + " (at most " + limit.toSeconds() + " s)";
     }
 
     @Override

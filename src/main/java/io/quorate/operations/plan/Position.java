@@ -24,7 +24,7 @@ public sealed interface Position {
     record ExecutedBy(InstanceKey replica, String channel) implements Position {
         @Override
         public String describe() {
-            return "where " + replica + " has got to";
+            return "the executed position of " + replica;
         }
     }
 
@@ -40,7 +40,7 @@ public sealed interface Position {
     record CorrelatedWith(InstanceKey replica, InstanceKey source) implements Position {
         @Override
         public String describe() {
-            return "where " + replica + " has got to in the log of " + source;
+            return "the position of " + replica + " in the binary log of " + source;
         }
     }
 }

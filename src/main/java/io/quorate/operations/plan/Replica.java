@@ -31,8 +31,8 @@ public record Replica(Instance instance, ReplicationChannel channel) {
                 ? Optional.of(new Refusal(
                         RefusalCode.GROUP_MEMBER,
                         instance.key() + " is a secondary of a replication group and follows its primary",
-                        "group_replication_set_as_primary makes another member the primary,"
-                                + " STOP GROUP_REPLICATION lets it leave"))
+                        "use group_replication_set_as_primary to change the primary, or STOP"
+                                + " GROUP_REPLICATION to leave the group"))
                 : Optional.empty();
     }
 

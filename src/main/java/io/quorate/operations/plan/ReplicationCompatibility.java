@@ -45,7 +45,7 @@ public record ReplicationCompatibility(boolean verifiesFilters, Duration reasona
         if (!source.binaryLog().isEnabled()) {
             reasons.add(source.key() + " has no binary log");
         } else if (source.isReplica() && !source.binaryLog().logsReplicaUpdates()) {
-            reasons.add(source.key() + " does not log what it replicates (log_replica_updates is off)");
+            reasons.add(source.key() + " does not log replicated transactions (log_replica_updates is off)");
         }
     }
 
@@ -68,8 +68,9 @@ public record ReplicationCompatibility(boolean verifiesFilters, Duration reasona
         if (replica.binaryLog().canFeedReplicas()
                 && replica.binaryLog().formatRank() == 0
                 && source.binaryLog().formatRank() > 0) {
-            reasons.add(replica.key() + " logs as " + replica.binaryLog().format() + " and cannot take "
-                    + source.binaryLog().format() + " events from " + source.key());
+            reasons.add(
+                    replica.key() + " has binlog_format " + replica.binaryLog().format() + " and cannot apply "
+                            + source.binaryLog().format() + " events from " + source.key());
         }
     }
 
@@ -106,7 +107,7 @@ public record ReplicationCompatibility(boolean verifiesFilters, Duration reasona
         }
         Duration delay = source.configuredDelay();
         if (replica.configuredDelay().compareTo(delay) < 0 && delay.compareTo(reasonableDelay) > 0) {
-            reasons.add(source.key() + " is delayed on purpose by " + delay.toSeconds() + " s");
+            reasons.add(source.key() + " has a configured delay of " + delay.toSeconds() + " s");
         }
     }
 

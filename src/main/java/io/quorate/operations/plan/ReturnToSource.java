@@ -12,7 +12,7 @@ public record ReturnToSource(InstanceKey key, String channel, InstanceKey source
 
     @Override
     public String describe() {
-        return "replicate from " + source + " again, from " + position.describe() + " on";
+        return "replicate from " + source + " again, starting at " + position.describe();
     }
 
     @Override

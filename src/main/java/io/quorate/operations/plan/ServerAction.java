@@ -68,8 +68,8 @@ public sealed interface ServerAction {
         @Override
         public String describe() {
             return delay.isZero()
-                    ? "execute without delay from now on"
-                    : "delay what it executes by " + delay.toSeconds() + " s";
+                    ? "remove the replication delay"
+                    : "set the replication delay to " + delay.toSeconds() + " s";
         }
 
         @Override
@@ -153,7 +153,7 @@ public sealed interface ServerAction {
     record ForgetErrant(GtidSet errant) implements ServerAction {
         @Override
         public String describe() {
-            return "delete its binary logs and forget " + errant.toLine();
+            return "reset its binary logs and remove " + errant.toLine() + " from gtid_executed";
         }
 
         @Override
@@ -171,7 +171,7 @@ public sealed interface ServerAction {
     record SetPurged(GtidSet set) implements ServerAction {
         @Override
         public String describe() {
-            return "count as executed " + set.toLine();
+            return "set gtid_purged to " + set.toLine();
         }
 
         @Override
@@ -184,7 +184,7 @@ public sealed interface ServerAction {
     record FlushBinaryLogs(int times) implements ServerAction {
         @Override
         public String describe() {
-            return times == 1 ? "begin a new binary log" : "begin " + times + " new binary logs";
+            return times == 1 ? "rotate the binary log" : "rotate the binary log " + times + " times";
         }
 
         @Override
@@ -205,7 +205,7 @@ public sealed interface ServerAction {
             return "delete its binary logs before " + file
                     + (mostReaders.isPresent()
                             ? ", if no more than " + mostReaders.getAsInt() + " read them"
-                            : ", whoever reads them");
+                            : ", even if they are being read");
         }
 
         @Override
@@ -231,7 +231,7 @@ public sealed interface ServerAction {
     record TurnAwayClients(boolean isWanted) implements ServerAction {
         @Override
         public String describe() {
-            return isWanted ? "turn away all clients but administrators" : "take clients again";
+            return isWanted ? "turn away all clients but administrators (enable offline_mode)" : "disable offline_mode";
         }
 
         @Override
@@ -247,7 +247,7 @@ public sealed interface ServerAction {
     record RenewAccount(String channel) implements ServerAction {
         @Override
         public String describe() {
-            return "use the account for replication that the server itself tells";
+            return "set the replication account from the credentials on the server";
         }
 
         @Override
@@ -263,7 +263,7 @@ public sealed interface ServerAction {
     record ContinueFromOwnLog() implements ServerAction {
         @Override
         public String describe() {
-            return "count what its own binary log holds as replicated";
+            return "add the GTIDs in its binary log to gtid_slave_pos";
         }
 
         @Override
@@ -283,7 +283,7 @@ public sealed interface ServerAction {
 
         @Override
         public String describe() {
-            return "write something without effect, whose acknowledgement releases the commits that wait";
+            return "commit a no-op write whose acknowledgement releases the waiting commits";
         }
 
         /** It waits for its own acknowledgement. */
@@ -318,7 +318,7 @@ public sealed interface ServerAction {
     record AskForCopy(InstanceKey donor) implements ServerAction {
         @Override
         public String describe() {
-            return "see that " + donor + " can be copied from, loading its clone plugin if it is missing";
+            return "check that " + donor + " can be a clone donor, installing the clone plugin if it is missing";
         }
 
         @Override

@@ -68,7 +68,7 @@ public record Situation(
                         "check the password and the privileges of MySQLTopologyUser on " + key))
                 .orElseGet(() -> Refusal.of(
                         RefusalCode.UNREACHABLE,
-                        key + " does not answer"
+                        key + " is unreachable"
                                 + failure.map(f -> ": " + f.message()).orElse("")));
     }
 

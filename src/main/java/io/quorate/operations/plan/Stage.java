@@ -13,7 +13,7 @@ public record Stage(String purpose, List<Strand> strands, int atOnce) {
     public Stage {
         strands = List.copyOf(strands);
         if (atOnce < 1) {
-            throw new IllegalArgumentException("a stage of " + atOnce + " strands at once would never end");
+            throw new IllegalArgumentException("a stage needs a concurrency of at least 1, not " + atOnce);
         }
     }
 

@@ -199,7 +199,7 @@ public sealed interface Step {
 
         @Override
         public String describe() {
-            return "see it replicate" + on(channel) + atMost(limit);
+            return "verify replication" + on(channel) + atMost(limit);
         }
 
         @Override
@@ -220,7 +220,7 @@ public sealed interface Step {
     record AwaitSource(InstanceKey key, InstanceKey source, Duration limit) implements Step {
         @Override
         public String describe() {
-            return "wait until " + source + " has all that it has" + atMost(limit);
+            return "wait until " + source + " has caught up with it" + atMost(limit);
         }
 
         @Override
@@ -238,7 +238,7 @@ public sealed interface Step {
     record ReadPositions(InstanceKey key) implements Step {
         @Override
         public String describe() {
-            return "read how far it has got";
+            return "read replication position";
         }
 
         @Override
@@ -256,7 +256,7 @@ public sealed interface Step {
     record ReadLogEnd(InstanceKey key) implements Step {
         @Override
         public String describe() {
-            return "read where its binary log ends";
+            return "read binlog coordinates";
         }
 
         @Override
@@ -319,7 +319,7 @@ public sealed interface Step {
         @Override
         public String describe() {
             return "replicate from " + source + on(channel)
-                    + position.map(p -> " from " + p.describe() + " on").orElse(", by GTID");
+                    + position.map(p -> " starting at " + p.describe()).orElse(", by GTID");
         }
 
         @Override
@@ -338,7 +338,7 @@ public sealed interface Step {
     record BorrowAccount(InstanceKey key, String channel, InstanceKey lender, String lenderChannel) implements Step {
         @Override
         public String describe() {
-            return "take over the replication account of " + lender + on(channel);
+            return "copy the replication account of " + lender + on(channel);
         }
 
         @Override
@@ -364,7 +364,7 @@ public sealed interface Step {
     record ResetReplication(InstanceKey key, String channel) implements Step {
         @Override
         public String describe() {
-            return "forget its source" + on(channel);
+            return "reset replication" + on(channel);
         }
 
         @Override

@@ -37,7 +37,7 @@ public record Strand(InstanceKey key, IfItFails ifItFails, List<Step> steps, Lis
 
     private static void require(InstanceKey key, Step step) {
         if (!step.key().equals(key)) {
-            throw new IllegalArgumentException("a strand on " + key + " holds a step on " + step.key());
+            throw new IllegalArgumentException("the steps for " + key + " include a step for " + step.key());
         }
     }
 

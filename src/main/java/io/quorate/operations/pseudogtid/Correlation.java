@@ -51,7 +51,7 @@ public final class Correlation {
 
     /** Why the place was not found; empty when it was. */
     public Optional<String> run() throws ServerException {
-        String reason = "it has no log to go by";
+        String reason = "it has no binary log or relay log to match";
         for (Kind kind : step.logs()) {
             try {
                 Optional<BinlogCoordinates> end = end(kind);
@@ -62,8 +62,8 @@ public final class Correlation {
                 if (told.isPresent()) {
                     return told.get();
                 }
-                reason = "there is no marker in its " + (kind == Kind.RELAY_LOG ? "relay logs" : "binary logs")
-                        + " up to " + end.get();
+                reason = "there is no Pseudo-GTID entry in its "
+                        + (kind == Kind.RELAY_LOG ? "relay logs" : "binary logs") + " up to " + end.get();
             } catch (Unmatched e) {
                 return Optional.of(e.sentence());
             }
@@ -118,8 +118,8 @@ public final class Correlation {
             theirs = new PseudoGtidSearch(otherLog(), limit)
                     .find(mine.text(), step.rule().markers());
             if (theirs.isEmpty()) {
-                String missing = step.with() + " has no marker '" + mine.text()
-                        + "' in its binary logs, the last one of " + replica();
+                String missing = "the binary logs of " + step.with() + " lack '" + mine.text()
+                        + "', the last Pseudo-GTID entry of " + replica();
                 if (!isStillReplicating() || limit.isOver()) {
                     throw new Unmatched(missing + ": it is behind, has purged it, or never had it");
                 }
@@ -177,7 +177,7 @@ public final class Correlation {
                 .filter(e -> end.position() > 4)
                 .isPresent();
         if (isCut && !step.isRehearsal()) {
-            throw new Unmatched("no event of " + replica() + " begins at " + end + ", up to where it has executed");
+            throw new Unmatched("no event of " + replica() + " begins at its executed position " + end);
         }
         comparison.endOwn();
     }
@@ -217,7 +217,7 @@ public final class Correlation {
             return Optional.empty();
         }
         String more = comparison.waiting().map(e -> ": " + e).orElse("");
-        return Optional.of(step.with() + " has got less far than " + replica() + ", which has executed more" + more
+        return Optional.of(step.with() + " is behind " + replica() + ", which has executed more" + more
                 + (isStillReplicating() ? "" : "; match " + step.with() + " below " + replica() + " instead"));
     }
 }

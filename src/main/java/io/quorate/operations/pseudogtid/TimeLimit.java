@@ -24,7 +24,7 @@ public final class TimeLimit {
 
     void check() throws Unmatched {
         if (isOver()) {
-            throw new Unmatched("the logs were not searched to the end within " + length.toSeconds() + " s");
+            throw new Unmatched("the log search did not finish within " + length.toSeconds() + " s");
         }
     }
 }

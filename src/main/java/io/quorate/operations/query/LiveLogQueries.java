@@ -79,7 +79,7 @@ final class LiveLogQueries implements LogQueries {
     public CompletionStage<Checked<Entry>> lastMarker(InstanceKey key) {
         if (!rule().markers().isConfigured()) {
             return CompletableFuture.completedFuture(Checked.refused(
-                    RefusalCode.NO_MARKERS, "PseudoGTIDPattern is empty: it is not known what a marker is"));
+                    RefusalCode.NO_MARKERS, "PseudoGTIDPattern is empty: Pseudo-GTID entries cannot be recognized"));
         }
         return search(key, lines -> {
             ServerGateway line = lines.to(key);
@@ -91,7 +91,7 @@ final class LiveLogQueries implements LogQueries {
                     return Checked.of(entry(found.get()));
                 }
             }
-            return Checked.refused(RefusalCode.NO_MARKERS, "there is no marker in the logs of " + key);
+            return Checked.refused(RefusalCode.NO_MARKERS, "there is no Pseudo-GTID entry in the logs of " + key);
         });
     }
 

@@ -99,7 +99,7 @@ public final class LiveServerQueries implements ServerQueries {
         } catch (ServerException e) {
             return Checked.refused(
                     RefusalCode.UNREACHABLE,
-                    "The binary logs of " + key + " cannot be read as a replica does: " + e.getMessage());
+                    "The binary logs of " + key + " cannot be read over the replication protocol: " + e.getMessage());
         }
     }
 

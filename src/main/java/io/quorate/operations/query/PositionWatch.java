@@ -55,7 +55,7 @@ final class PositionWatch {
         try {
             Optional<ReplicationChannel> channel = lines.to(key).readStatus().channel("");
             if (channel.isEmpty()) {
-                return refused(RefusalCode.NOT_A_REPLICA, key + " is no replica");
+                return refused(RefusalCode.NOT_A_REPLICA, key + " is not a replica");
             }
             BinlogCoordinates executed = channel.get().executedCoordinates();
             if (executed.compareTo(wanted) >= 0) {
@@ -71,9 +71,10 @@ final class PositionWatch {
                     ? Optional.empty()
                     : refused(
                             RefusalCode.LAGS,
-                            key + " has executed up to " + executed + "; the time to wait for " + wanted + " is over");
+                            key + " has executed up to " + executed + "; timed out waiting for " + wanted);
         } catch (ServerException e) {
-            return refused(RefusalCode.UNREACHABLE, key + " does not tell where it is: " + e.getMessage());
+            return refused(
+                    RefusalCode.UNREACHABLE, "cannot read the replication position of " + key + ": " + e.getMessage());
         }
     }
 

@@ -124,7 +124,7 @@ public final class MarkerInjection {
             Instant now = with.clock().instant();
             if (isLongAgo(complainedAt, now)) {
                 complainedAt = Optional.of(now);
-                LOG.warn("no marker can be written [instance={}] {}", line.key(), why);
+                LOG.warn("Pseudo-GTID injection failed [instance={}] {}", line.key(), why);
             }
         }
     }

@@ -44,8 +44,8 @@ final class OnceOnly {
                 operation,
                 new Refusal(
                         RefusalCode.BAD_ARGUMENT,
-                        "request id " + requestId + " was used already, to " + what,
-                        "take a new id for each request"));
+                        "request id " + requestId + " was already used to " + what,
+                        "use a new id for each request"));
     }
 
     /** Completes with the answer when there is nothing to do (any more); empty: go on, and then {@link #end}. */
@@ -72,7 +72,7 @@ final class OnceOnly {
             return Optional.of(recalled(id, known.entry()));
         }
         return Optional.of(new OperationReport.Refused(
-                request.operation(), Refusal.of(RefusalCode.LOCKED, "the same request was just withdrawn; ask again")));
+                request.operation(), Refusal.of(RefusalCode.LOCKED, "the same request was just withdrawn; retry")));
     }
 
     private OperationReport recalled(String id, Entry entry) {
@@ -86,9 +86,9 @@ final class OnceOnly {
     private static Refusal unknown(String id, Entry entry) {
         return new Refusal(
                 RefusalCode.OUTCOME_UNKNOWN,
-                entry.node() + " began it under request id " + id + " at " + entry.touchedAt()
-                        + " and has not told how it ended",
-                "look at the servers; if it is still to be done, ask under a new id");
+                entry.node() + " started the operation under request id " + id + " at " + entry.touchedAt()
+                        + " and has not recorded a result",
+                "check the servers; if the operation is still needed, retry with a new id");
     }
 
     /** Completes, never exceptionally, when the group remembers it, or cannot be told. */

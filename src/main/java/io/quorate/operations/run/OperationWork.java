@@ -105,7 +105,7 @@ final class OperationWork {
                 failure instanceof CompletionException && failure.getCause() != null ? failure.getCause() : failure;
         LOG.error("operation failed [operation={}]", operation.describe(), cause);
         return new OperationReport.Broken(
-                operation, operation.describe() + ": an error of this program; its log has the details");
+                operation, operation.describe() + ": internal error; see the node's log file");
     }
 
     private CompletionStage<OperationReport> refused(Refusal refusal) {
@@ -136,8 +136,8 @@ final class OperationWork {
     private CompletionStage<OperationReport> lock(Scope scope) {
         Optional<String> recovery = new RecoveryWatch(with.log(), scope.known()).objection();
         if (recovery.isPresent()) {
-            return refused(new Refusal(
-                    RefusalCode.RECOVERY_RUNNING, recovery.get(), "operations have to wait until that is over"));
+            return refused(
+                    new Refusal(RefusalCode.RECOVERY_RUNNING, recovery.get(), "retry when the recovery has finished"));
         }
         String owner = request.owner().isEmpty() ? with.node() : request.owner();
         return locks.take(scope.concern().changed(), owner, operation.describe())
@@ -176,8 +176,8 @@ final class OperationWork {
                 ? ready
                 : new Refusal(
                         RefusalCode.TOPOLOGY_CHANGED,
-                        "the topology is not what it was a moment ago: " + others + " would have to be changed too",
-                        "ask again");
+                        "the topology has just changed: " + others + " would have to be changed too",
+                        "retry the operation");
     }
 
     private OperationReport preview(Topology fresh, Concern concern) {
@@ -197,7 +197,7 @@ final class OperationWork {
         return Stream.concat(
                         locks.held(concern.changed()).stream(),
                         new RecoveryWatch(with.log(), fresh).objection().stream())
-                .map(why -> why + "; until that is over this will be refused")
+                .map(why -> why + "; the operation is refused until that has finished")
                 .toList();
     }
 
@@ -212,7 +212,7 @@ final class OperationWork {
             String wanted = request.planId().get();
             if (!now.preview().planId().equals(wanted)) {
                 return refused(new Refusal(
-                        RefusalCode.TOPOLOGY_CHANGED, previews.changedSince(wanted, now), "ask for a new dry run"));
+                        RefusalCode.TOPOLOGY_CHANGED, previews.changedSince(wanted, now), "repeat the dry run"));
             }
         }
         LOG.info("operation begins [operation={}]", operation.describe());

@@ -54,7 +54,7 @@ final class Previews {
 
     private static String line(Member member) {
         if (!member.isLastCheckValid()) {
-            return member.key() + " does not answer";
+            return member.key() + " is unreachable";
         }
         return member.instance()
                 .flatMap(Instance::channel)
@@ -79,11 +79,11 @@ final class Previews {
     synchronized String changedSince(String planId, Shown now) {
         Base before = bases.get(planId);
         if (before == null) {
-            return "this node has shown no plan '" + planId + "' lately; what would be done now is plan "
+            return "plan '" + planId + "' is unknown on this node or has expired; the current plan is "
                     + now.preview().planId();
         }
         if (!before.operation().equals(now.preview().operation())) {
-            return "plan " + planId + " is to " + before.operation() + ", which is something else";
+            return "plan " + planId + " is for a different operation: " + before.operation();
         }
         List<String> is = new ArrayList<>(now.basis());
         is.removeAll(before.lines());

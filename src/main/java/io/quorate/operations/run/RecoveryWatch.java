@@ -17,7 +17,7 @@ record RecoveryWatch(ReplicatedLog log, Topology topology) implements StepGuard 
                 .map(r -> r.failure().key())
                 .filter(this::isHere)
                 .findFirst()
-                .map(failed -> "the failure of " + failed + " is being recovered from");
+                .map(failed -> "a recovery of " + failed + " is running");
     }
 
     private boolean isHere(InstanceKey failed) {

@@ -75,7 +75,9 @@ final class ServerLocks implements StepGuard {
                     return Optional.empty();
                 },
                 why -> Optional.of(new Refusal(
-                        RefusalCode.LOCKED, why, "wait until that is over, or end-maintenance if it is forgotten")));
+                        RefusalCode.LOCKED,
+                        why,
+                        "wait for the maintenance to end, or run end-maintenance if it is stale")));
     }
 
     /** Nothing was put on the log, or nobody knows. */
@@ -88,7 +90,7 @@ final class ServerLocks implements StepGuard {
                 : new Refusal(
                         RefusalCode.NOT_LEADING,
                         "it is not known whether the servers were locked: " + message,
-                        "nothing else was done, and a lock lapses within " + LEASE.toSeconds() + " s");
+                        "nothing else was done, and any lock expires within " + LEASE.toSeconds() + " s");
     }
 
     /** To be called every now and then while the operation runs; the fence tells when it was in vain. */
@@ -116,7 +118,7 @@ final class ServerLocks implements StepGuard {
         for (Map.Entry<InstanceKey, Long> lock : held.entrySet()) {
             Maintenance found = present.get(lock.getKey());
             if (found == null || found.id() != lock.getValue() || !found.isActiveAt(now)) {
-                return Optional.of("the lock of " + lock.getKey() + " was ended, or has lapsed");
+                return Optional.of("the lock on " + lock.getKey() + " was released or has expired");
             }
         }
         return Optional.empty();

@@ -32,14 +32,14 @@ record TagDiary(OperationServices with, Topology seen) implements StepStateStore
 
     @Override
     public Optional<String> keep(InstanceKey key, GtidSet kept) {
-        LOG.info("history is about to be reset [instance={}] it shall count as executed [{}]", key, kept.toLine());
+        LOG.info("resetting the GTID history [instance={}]; gtid_purged will be [{}]", key, kept.toLine());
         return agreed(new NoteChange.PutTag(key, ForgetErrant.KEPT, kept.toLine()));
     }
 
     @Override
     public void finished(InstanceKey key) {
         agreed(new NoteChange.DeleteTag(key, ForgetErrant.KEPT))
-                .ifPresent(why -> LOG.info("a tag stays that is needed no longer [instance={}] {}", key, why));
+                .ifPresent(why -> LOG.info("failed to remove an obsolete tag [instance={}] {}", key, why));
     }
 
     /** Of servers that were not looked at it is not known who they are. */
@@ -66,7 +66,7 @@ record TagDiary(OperationServices with, Topology seen) implements StepStateStore
             Throwable cause = e.getCause();
             return Optional.of(String.valueOf((cause == null ? e : cause).getMessage()));
         } catch (TimeoutException e) {
-            return Optional.of("the group did not agree within " + LIMIT.toSeconds() + " s");
+            return Optional.of("the change was not committed within " + LIMIT.toSeconds() + " s");
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
             return Optional.of("this node is shutting down");

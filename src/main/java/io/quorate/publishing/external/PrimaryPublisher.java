@@ -141,7 +141,7 @@ public final class PrimaryPublisher implements AutoCloseable {
         try {
             var unused = timer.schedule(() -> attempt(work), pause.toMillis(), TimeUnit.MILLISECONDS);
         } catch (RejectedExecutionException ends) {
-            LOG.debug("the node ends: heads of clusters are not looked at any more");
+            LOG.debug("the node is stopping; primaries are no longer published");
         }
     }
 
@@ -149,7 +149,7 @@ public final class PrimaryPublisher implements AutoCloseable {
         try {
             work.run();
         } catch (RuntimeException e) {
-            LOG.warn("heads of clusters were not looked at: {}", e.toString());
+            LOG.warn("failed to check the published primaries: {}", e.toString());
         }
     }
 

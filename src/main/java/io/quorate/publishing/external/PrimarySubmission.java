@@ -159,8 +159,8 @@ final class PrimarySubmission {
             disputes.remove(cluster.alias());
         } else if (!head.equals(disputes.put(cluster.alias(), head))) {
             LOG.warn(
-                    "{} is writable and claims to be the head of {}, but {} is published and not known to have given"
-                            + " up; submit-masters-to-kv-stores/{} publishes the former",
+                    "{} is writable and appears to be the primary of {}, but {} is published and not"
+                            + " known to be demoted; submit-masters-to-kv-stores/{} publishes the former",
                     head,
                     cluster.alias(),
                     published.get(),
@@ -209,7 +209,7 @@ final class PrimarySubmission {
         log.propose(new WriteKeyValues(List.of(Condition.version(base, version)), new TreeMap<>(pairs), stale))
                 .whenComplete((outcome, failure) -> {
                     if (failure != null) {
-                        LOG.warn("the head of {} was not written: {}", base, failure.getMessage());
+                        LOG.warn("failed to store the primary of {}: {}", base, failure.getMessage());
                     }
                 });
     }

@@ -66,7 +66,7 @@ final class PublicationSteps implements Publisher.Listener {
     @Override
     public void onFailed(String store, Publication publication, String reason, boolean isFirst) {
         if (isFirst) {
-            LOG.warn("not published in {}, tried again from now on: {}", store, reason);
+            LOG.warn("not published in {}, retrying: {}", store, reason);
         } else {
             LOG.debug("not published in {}: {}", store, reason);
         }
@@ -80,7 +80,7 @@ final class PublicationSteps implements Publisher.Listener {
             log.propose(new RecordSteps(uid.get(), List.of(new RecordSteps.Step(now, message))))
                     .whenComplete((outcome, failure) -> {
                         if (failure != null) {
-                            LOG.debug("not in the timeline: {}", failure.getMessage());
+                            LOG.debug("failed to record a timeline step: {}", failure.getMessage());
                         }
                     });
         }

@@ -112,7 +112,7 @@ final class Admission {
     /** Why this empty node does not found its group yet; for people. Empty when nothing is in the way. */
     Optional<String> obstacle(long now) {
         if (settings.waitToJoin()) {
-            return Optional.of("this node waits until a group adds it");
+            return Optional.of("this node is waiting to be added to a Raft cluster");
         }
         if (settings.isAlone()) {
             return Optional.empty();
@@ -120,12 +120,12 @@ final class Admission {
         Optional<Visitor> member = present(now).filter(v -> v.hello().member()).findFirst();
         if (member.isPresent()) {
             return Optional.of(
-                    "node " + member.get().node() + " belongs to a group already, which must admit this one");
+                    "node " + member.get().node() + " already belongs to a Raft cluster, which must add this node");
         }
         if (knowsOfGroup()) {
-            return Optional.of(
-                    "node " + spokesmen.iterator().next() + " belongs to a group already, which must admit this"
-                            + " one, and is not heard any more. If that group is gone for good, start this node again");
+            return Optional.of("node " + spokesmen.iterator().next()
+                    + " already belongs to a Raft cluster, which must add this node, but is now"
+                    + " unreachable. If that cluster is permanently lost, restart this node");
         }
         Optional<Visitor> other =
                 listed(now).filter(v -> !v.hello().nodes().equals(ownNodes)).findFirst();
@@ -138,7 +138,7 @@ final class Admission {
         return agreeing >= majority
                 ? Optional.empty()
                 : Optional.of("only " + agreeing + " of " + settings.nodes().size() + " nodes can be reached; "
-                        + majority + " are needed to found the group");
+                        + majority + " are needed to bootstrap the Raft cluster");
     }
 
     private Stream<Visitor> listed(long now) {

@@ -55,7 +55,7 @@ final class AppendTimes {
             return slow(nowNanos, Duration.ofNanos(nowNanos - begunAt), "has taken");
         }
         if (speed.slowest().isPresent() && nowNanos - slowAt >= SPELL_ENDS_AFTER.toNanos()) {
-            String sentence = "Appending to the log is no longer slow: " + slowInSpell
+            String sentence = "Appending to the Raft log is no longer slow: " + slowInSpell
                     + (slowInSpell == 1 ? " append took " : " appends took ") + SLOW.toMillis()
                     + " ms or more, the slowest " + worst.toMillis() + " ms";
             speed = new DiskSpeed(speed.last(), speed.slowAppends(), Optional.empty());
@@ -74,9 +74,10 @@ final class AppendTimes {
         return isNews
                 ? Optional.of(new News(
                         true,
-                        "Appending to the log " + took + " " + time.toMillis() + " ms; from " + SLOW.toMillis()
-                                + " ms on the disk or database of the log is too slow: changes wait for it, and a"
-                                + " leader may lose its office. (A process that was stopped sees the same.)"))
+                        "Appending to the Raft log " + took + " " + time.toMillis() + " ms (threshold "
+                                + SLOW.toMillis()
+                                + " ms): the disk or database is too slow, or the process was paused. Writes are"
+                                + " delayed, and a leader may lose leadership"))
                 : Optional.empty();
     }
 }

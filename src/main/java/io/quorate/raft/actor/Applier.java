@@ -159,7 +159,7 @@ final class Applier<S> extends AbstractBehavior<Applier.Command> {
                 expected.getValue()
                         .answer()
                         .completeExceptionally(
-                                new NotProposed("another leader took over before the proposal was agreed on"));
+                                new NotProposed("another leader took over before the proposal was committed"));
             }
         }
     }
@@ -236,8 +236,8 @@ final class Applier<S> extends AbstractBehavior<Applier.Command> {
         NavigableMap<Long, Expected> skipped = byIndex.headMap(index, true);
         skipped.values()
                 .forEach(expected -> expected.answer()
-                        .completeExceptionally(new OutcomeUnclear(
-                                "a snapshot was taken over that may or may not contain the change")));
+                        .completeExceptionally(
+                                new OutcomeUnclear("a snapshot was installed that may or may not contain the change")));
         skipped.clear();
         byRequest.entrySet().removeIf(waiting -> {
             Optional<Bytes> result = current.result(waiting.getKey());

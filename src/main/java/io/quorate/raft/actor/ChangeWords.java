@@ -20,22 +20,22 @@ final class ChangeWords {
     private static String what(MembershipChange change) {
         if (change instanceof AddLearner add) {
             return "at " + add.learner().labels().get(RaftNodeSettings.ADDRESS)
-                    + " is let in, and votes once it has caught up";
+                    + " is added as a learner, and becomes a voter once it has caught up";
         }
         if (change instanceof Promote) {
-            return "has caught up, and votes from now on";
+            return "has caught up and is now a voter";
         }
         if (change instanceof Remove) {
             return "is removed";
         }
         if (change instanceof Replace) {
-            return "has another disk, and votes again once it has caught up";
+            return "has new storage, and becomes a voter again once it has caught up";
         }
         if (change instanceof Bind) {
-            return "is heard of for the first time, and counts from now on";
+            return "has made first contact and now counts towards the quorum";
         }
         return change instanceof Prefer prefer
                 ? "is given priority " + prefer.priority()
-                : "has said where it is and what it runs";
+                : "has reported its address and version";
     }
 }

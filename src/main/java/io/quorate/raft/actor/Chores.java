@@ -81,7 +81,7 @@ final class Chores {
         }
         if (removal.hasEnded(
                 outputs.state().configurationIndex(), isNamed(outputs.settings().node()))) {
-            LOG.info("This node is a member of its group again");
+            LOG.info("This node is a member of the Raft cluster again");
             outputs.board().publishRemoved(Optional.empty());
         }
         if (now - admitAt >= 0) {
@@ -121,13 +121,13 @@ final class Chores {
         String address = outputs.mailroom().addressOf(news.node()).orElse("an unknown address");
         if (news.isLost()) {
             LOG.warn(
-                    "Node {} at {} has not been heard for {} s",
+                    "Node {} at {} has been unreachable for {} s",
                     news.node(),
                     address,
                     news.silence().toSeconds());
         } else {
             LOG.info(
-                    "Node {} at {} is heard again, after {} s",
+                    "Node {} at {} is reachable again after {} s",
                     news.node(),
                     address,
                     news.silence().toSeconds());
@@ -223,7 +223,7 @@ final class Chores {
             outputs.step(new Input.Found(outputs.admission().founding(newGroup, now)));
         } else if (!obstacle.get().equals(lastObstacle)) {
             lastObstacle = obstacle.get();
-            LOG.info("No group yet: {}", lastObstacle);
+            LOG.info("No Raft cluster yet: {}", lastObstacle);
         }
     }
 
@@ -284,14 +284,14 @@ final class Chores {
 
     private void make(MembershipChange change) {
         changing = true;
-        LOG.info("The group changes: {}", ChangeWords.of(change));
+        LOG.info("Raft membership change: {}", ChangeWords.of(change));
         CompletableFuture<Void> answer = new CompletableFuture<>();
         forwarding.change(change, answer);
         var unused = answer.whenComplete((done, e) -> {
             // Completed by the replica's own thread.
             changing = false;
             if (e != null) {
-                LOG.info("The group did not change ({}): {}", change.node(), e.getMessage());
+                LOG.info("Raft membership change failed ({}): {}", change.node(), e.getMessage());
             }
         });
     }

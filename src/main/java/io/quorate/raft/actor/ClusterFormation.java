@@ -65,7 +65,7 @@ final class ClusterFormation {
                 .filter(MemberAddress::isUsable)
                 .map(address -> AddressFromURIString.parse("akka://" + system.name() + "@" + address))
                 .toList();
-        LOG.info("Joining the Akka cluster that {} begins", founder);
+        LOG.info("Joining the Akka cluster through seed node {}", founder);
         Cluster.get(system).manager().tell(new JoinSeedNodes(nodes));
     }
 

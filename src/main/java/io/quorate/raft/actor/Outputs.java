@@ -155,8 +155,8 @@ final class Outputs {
         try {
             transition = core.step(state, System.nanoTime(), input);
         } catch (IllegalStateException | IllegalArgumentException | IndexOutOfBoundsException e) {
-            LOG.debug("The core refuses {}", input, e);
-            failure = Optional.of("A rule of Raft would be broken: " + e.getMessage());
+            LOG.debug("The Raft core rejected {}", input, e);
+            failure = Optional.of("Raft invariant violated: " + e.getMessage());
             return;
         }
         RaftState before = state;
@@ -206,7 +206,7 @@ final class Outputs {
         appends.look(now).ifPresent(this::tell);
         board.publish(appends.speed());
         if (failure.isEmpty() && disk.hangs(now)) {
-            failure = Optional.of("The journal of the log has not answered a write for 10 seconds");
+            failure = Optional.of("A write to the Raft journal has been pending for 10 seconds");
         }
     }
 
@@ -344,7 +344,7 @@ final class Outputs {
 
     private void restore(SnapshotMeta meta) {
         if (!received.equals(Optional.of(meta)) || receivedBytes.isEmpty()) {
-            throw new IllegalStateException("a snapshot of entry " + meta.index() + " to be used that is not here");
+            throw new IllegalStateException("the snapshot of entry " + meta.index() + " is required but missing");
         }
         crew.applier().tell(new Applier.Restore(meta, receivedBytes.get()));
         handedToApplier = meta.index();

@@ -147,7 +147,8 @@ final class PeerRouter {
         if (header.to().isPresent() && !header.to().get().equals(settings.node())) {
             report(
                     "to " + header.from() + header.to(),
-                    "{} at {} takes this node for {}; this is {}. Check RaftNodes and RaftAdvertise on both",
+                    "{} at {} addresses this node as {}, but its ID is {}. Check RaftNodes and"
+                            + " RaftAdvertise on both",
                     header.from(),
                     header.address(),
                     header.to().get(),
@@ -157,7 +158,7 @@ final class PeerRouter {
         if (header.from().equals(settings.node())) {
             report(
                     "self " + header.address(),
-                    "Another process calls itself {}, at {}. Each node needs an id of its own",
+                    "Another process uses the node ID {}, at {}. Each node needs a unique ID",
                     header.from(),
                     header.address());
             return false;
@@ -165,8 +166,8 @@ final class PeerRouter {
         if (isOfAnotherGroup(header)) {
             report(
                     "group " + header.from(),
-                    "Node {} at {} belongs to group {}, this node to group {}: its messages are refused. One of the two"
-                            + " must be emptied",
+                    "Node {} at {} belongs to Raft cluster {}, this node to {}: its messages are refused."
+                            + " Delete the Raft data of the node that is in the wrong cluster",
                     header.from(),
                     header.address(),
                     header.group().get(),

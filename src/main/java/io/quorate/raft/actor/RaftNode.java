@@ -115,7 +115,7 @@ public final class RaftNode<S> {
         }
         if (command.size() > AkkaSettings.LARGEST_COMMAND_BYTES) {
             return CompletableFuture.failedFuture(new NotProposed("a change of " + command.size()
-                    + " bytes is too large; at most " + AkkaSettings.LARGEST_COMMAND_BYTES + " are taken"));
+                    + " bytes is too large; the limit is " + AkkaSettings.LARGEST_COMMAND_BYTES));
         }
         Bytes data = new ShellCommand.ForMachine(command).encode();
         return ask(answer -> new Replica.Propose(request, data, answer));

@@ -82,7 +82,7 @@ public record RaftNodeSettings(
     public RaftNodeSettings {
         nodes = nodes.stream().sorted().toList();
         if (nodes.stream().map(Peer::id).distinct().count() != nodes.size()) {
-            throw new IllegalArgumentException("the list of nodes names one twice: " + nodes);
+            throw new IllegalArgumentException("the list of nodes contains a duplicate: " + nodes);
         }
     }
 

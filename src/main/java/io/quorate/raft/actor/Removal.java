@@ -51,9 +51,9 @@ final class Removal {
     /** For people, with what to do; empty for a member. */
     Optional<String> sentence(RaftNodeSettings settings) {
         return notice.map(told -> "This node, " + settings.node()
-                + ", is no longer a member of its group: it was removed"
-                + " (says leader " + told.leader() + ", entry " + told.index() + "). It has no vote and learns nothing"
-                + " new. Stop it, or let it in again: quorate raft add " + settings.address()
+                + ", was removed from the Raft cluster (reported by leader " + told.leader() + ", entry " + told.index()
+                + "). It no longer votes or receives entries. Stop it, or add it again: quorate raft add "
+                + settings.address()
                 + (settings.node().text().equals(settings.address()) ? "" : " --id " + settings.node()));
     }
 }

@@ -223,7 +223,7 @@ final class Replica extends AbstractBehavior<Replica.Command> {
             outputs.written(written.token());
             return next();
         }
-        return fail(event instanceof LogWriter.Failed failed ? failed.reason() : "The log's writer has started anew");
+        return fail(event instanceof LogWriter.Failed failed ? failed.reason() : "The Raft log writer restarted");
     }
 
     private Behavior<Command> onMachine(Applier.Event event) {
@@ -272,7 +272,7 @@ final class Replica extends AbstractBehavior<Replica.Command> {
     }
 
     private Behavior<Command> fail(String reason) {
-        getContext().getLog().error("This node leaves its group until it is started again: {}", reason);
+        getContext().getLog().error("This node leaves the Raft cluster until it is restarted: {}", reason);
         outputs.end(reason);
         return Behaviors.stopped();
     }

@@ -63,7 +63,7 @@ final class Startup<S> {
         this.applier = context.spawn(
                 Applier.create(machine, board, applierEvents), "applier", DispatcherSelector.sameAsParent());
         this.vault = SnapshotVault.spawn(context, place);
-        context.watchWith(writer, new Replica.ChildGone("log's writer"));
+        context.watchWith(writer, new Replica.ChildGone("Raft log writer"));
         context.watchWith(applier, new Replica.ChildGone("applier"));
         context.watchWith(vault, new Replica.ChildGone("snapshots' keeper"));
     }
@@ -96,7 +96,8 @@ final class Startup<S> {
                 .note()
                 .ifPresent(note -> context.getLog()
                         .warn(
-                                "Node {} begins a new life: {}. Its votes count again once the group has admitted it",
+                                "Node {} starts with a new storage identity: {}. Its votes count again"
+                                        + " once the Raft cluster has admitted it",
                                 settings.node(),
                                 note));
         Optional<SnapshotMeta> snapshot = recovered.durable().snapshot();
@@ -112,7 +113,7 @@ final class Startup<S> {
         return Behaviors.receive(Replica.Command.class)
                 .onMessage(Replica.Loaded.class, loaded -> onLoaded(loaded.answer(), recovered, meta))
                 .onMessage(Replica.Machine.class, machine -> onMachine(machine.event(), recovered))
-                .onMessage(Replica.Disk.class, disk -> fail("The log's writer has started anew"))
+                .onMessage(Replica.Disk.class, disk -> fail("The Raft log writer restarted"))
                 .onMessage(Replica.ChildGone.class, gone -> fail("The " + gone.name() + " has stopped"))
                 .onAnyMessage(Startup::refuse)
                 .onSignal(PostStop.class, stop -> onStop())
@@ -145,15 +146,15 @@ final class Startup<S> {
         Optional<DurableState> start = OlderStart.of(
                 recovered.durable(), older.map(snapshot -> snapshot.content().meta()));
         if (start.isEmpty()) {
-            return fail("The snapshot of entry " + newest.index() + ", which the log continues, cannot be read: "
-                    + newest.reason() + ". No older one joins the log"
-                    + ". Stop the node, move its journal away and start it again: the other nodes rebuild"
-                    + " it. If it is alone, restore the journal from a backup");
+            return fail("The snapshot of entry " + newest.index() + ", on which the Raft log depends, cannot be read: "
+                    + newest.reason()
+                    + ". No older snapshot is usable. Stop the node, move its journal away and start it again: the"
+                    + " other nodes rebuild it. On a standalone node, restore the journal from a backup");
         }
         context.getLog()
                 .warn(
-                        "The snapshot of entry {} cannot be read: {}. This node starts from {} and the log behind it."
-                                + " Have its disk checked",
+                        "The snapshot of entry {} cannot be read: {}. This node starts from {} and"
+                                + " replays the Raft log. Check its disk",
                         newest.index(),
                         newest.reason(),
                         start.get()
@@ -176,8 +177,7 @@ final class Startup<S> {
     private Behavior<Replica.Command> onRebased(
             LogWriter.Event event, LogWriter.Recovered recovered, Optional<StoredSnapshot> older) {
         if (!(event instanceof LogWriter.Rebased rebased)) {
-            return fail(
-                    event instanceof LogWriter.Failed failed ? failed.reason() : "The log's writer has started anew");
+            return fail(event instanceof LogWriter.Failed failed ? failed.reason() : "The Raft log writer restarted");
         }
         LogWriter.Recovered start =
                 new LogWriter.Recovered(recovered.incarnation(), rebased.durable(), recovered.note());

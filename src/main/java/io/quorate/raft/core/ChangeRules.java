@@ -38,7 +38,7 @@ final class ChangeRules {
         if (change instanceof AddLearner add) {
             return known.isEmpty()
                     ? new Next(now.with(add.learner().with(Suffrage.LEARNER)))
-                    : new Refusal(change.node() + " is a member already; replace it if its disk is another");
+                    : new Refusal(change.node() + " is a member already; replace it if its storage has changed");
         }
         if (known.isEmpty()) {
             return new Refusal(change.node() + " is not a member");
@@ -56,7 +56,8 @@ final class ChangeRules {
         if (change instanceof Bind bind) {
             return member.incarnation().isEmpty()
                     ? new Next(now.with(member.with(bind.incarnation())))
-                    : new Refusal(change.node() + " is bound to a disk already; replace it if it has another");
+                    : new Refusal(
+                            change.node() + " already has a storage identity; replace it if its storage has changed");
         }
         if (change instanceof Relabel relabel) {
             return new Next(now.with(member.withLabels(relabel.labels())));
@@ -70,7 +71,7 @@ final class ChangeRules {
         }
         Progress progress = step.leading().peers.get(member.id());
         if (progress == null || !progress.isOf(member) || !isActive(step, member)) {
-            return new Refusal(member.id() + " has not been heard within an election timeout");
+            return new Refusal(member.id() + " has not responded within an election timeout");
         }
         if (!progress.catchUp.isCaughtUp(step.now, step.times.election())) {
             return new Refusal(member.id() + " lags: it has " + progress.match + " of "
@@ -90,10 +91,10 @@ final class ChangeRules {
     /** The old disk goes and the new one learns: for the voters that is a removal. */
     private static Plan replace(Step step, Configuration now, Member member, Replace change) {
         if (member.incarnation().equals(Optional.of(change.incarnation()))) {
-            return new Refusal(member.id() + " is bound to that disk already");
+            return new Refusal(member.id() + " already has that storage identity");
         }
         if (member.id().equals(step.self)) {
-            return new Refusal("this node leads with the disk it has");
+            return new Refusal("the leader's storage identity cannot be replaced");
         }
         Configuration next = now.with(member.with(change.incarnation()).with(Suffrage.LEARNER));
         if (next.voters().isEmpty()) {
@@ -118,7 +119,7 @@ final class ChangeRules {
                                 .map(Member::id)
                                 .map(NodeId::text)
                                 .toList()
-                        + " of " + next.voters().size() + " voters would be there",
+                        + " of " + next.voters().size() + " voters would be reachable",
                 isNew);
     }
 

@@ -59,7 +59,7 @@ final class Changes {
         if (!configuration.isVoter(step.self)) {
             Heartbeats.begin(step);
             Transfers.bequeath(step);
-            Roles.resign(step, "this node was removed from the group");
+            Roles.resign(step, "this node was removed from the Raft cluster");
         }
     }
 
@@ -94,16 +94,16 @@ final class Changes {
         if (!step.isLeader()) {
             return Optional.of(step.whyItCannotLead());
         }
-        return step.state.transfer.isPresent() ? Optional.of("leadership is being handed over") : Optional.empty();
+        return step.state.transfer.isPresent() ? Optional.of("leadership is being transferred") : Optional.empty();
     }
 
     private static Optional<String> uncommitted(Step step) {
         Draft state = step.state;
         if (state.commitIndex < step.leading().firstIndex) {
-            return Optional.of("this leader has not committed an entry of its own yet");
+            return Optional.of("the leader has not committed an entry in its term yet");
         }
         if (state.configurationIndex() > state.commitIndex) {
-            return Optional.of("the change before is not committed yet");
+            return Optional.of("the previous membership change is not committed yet");
         }
         return Optional.empty();
     }

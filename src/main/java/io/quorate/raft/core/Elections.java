@@ -29,7 +29,7 @@ final class Elections {
         if (mayStand(step)) {
             askBeforehand(step);
         } else if (state.role != Role.FOLLOWER || state.leader.isPresent()) {
-            Roles.follow(step, state.term(), Optional.empty(), "the leader was not heard for an election timeout");
+            Roles.follow(step, state.term(), Optional.empty(), "no contact with the leader for an election timeout");
         }
     }
 
@@ -42,7 +42,7 @@ final class Elections {
         boolean isValid = step.state.heard.roundIn(step.state.term()) <= round && !Loyalty.isSoonAfterStart(step);
         if (fromLeader && isValid && step.state.role == Role.FOLLOWER && mayStand(step)) {
             step.state.campaignRound = OptionalLong.of(round);
-            campaign(step, "the leader hands over");
+            campaign(step, "the leader is transferring leadership");
         }
     }
 
@@ -100,7 +100,7 @@ final class Elections {
         state.leader = Optional.empty();
         state.votes.clear();
         state.campaignRound = OptionalLong.empty();
-        step.out.why = "the leader was not heard for an election timeout";
+        step.out.why = "no contact with the leader for an election timeout";
         ask(step, state.term() + 1, true);
         tally(step);
     }

@@ -60,7 +60,10 @@ final class Invariants {
 
     /** A leader never overwrites or deletes entries of its own log (figure 3, leader append-only). */
     private static void leadership(Draft before, Draft after) {
-        require(after, (after.role == Role.LEADER) == after.leading.isPresent(), () -> "leader and yet none");
+        require(
+                after,
+                (after.role == Role.LEADER) == after.leading.isPresent(),
+                () -> "the role and the leader state disagree");
         if (before.role == Role.LEADER && after.role == Role.LEADER && before.term() == after.term()) {
             Log log = before.log();
             boolean kept =

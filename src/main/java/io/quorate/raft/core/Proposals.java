@@ -48,7 +48,7 @@ final class Proposals {
             return Optional.of(step.whyItCannotLead());
         }
         if (step.state.transfer.isPresent()) {
-            return Optional.of("leadership is being handed over to "
+            return Optional.of("leadership is being transferred to "
                     + step.state.transfer.get().target());
         }
         int count = pending(step.state) + more;

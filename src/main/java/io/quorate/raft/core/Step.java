@@ -81,13 +81,13 @@ final class Step {
     /** What to tell those who ask this node for something that only a leader can do. */
     String whyItCannotLead() {
         return state.leader.isPresent()
-                ? "this node does not lead"
-                : "no leader is known: there is none unless a majority of the voters reach each other";
+                ? "this node is not the leader"
+                : "no leader is known: an election needs a majority of the voters to reach each other";
     }
 
     /** Fails where this node does not lead. */
     Leading leading() {
-        return state.leading.orElseThrow(() -> Invariants.broken(state, "not leading"));
+        return state.leading.orElseThrow(() -> Invariants.broken(state, "not the leader"));
     }
 
     /** Whether what that life of that node says counts: the configuration names both. */

@@ -45,7 +45,7 @@ final class Successors {
             return id + " is not a member";
         }
         return member.get().isVoter()
-                ? id + " has not been heard with the disk that the group knows"
+                ? id + " has not responded with its registered storage identity"
                 : id + " is a learner, which has no vote and cannot lead; promote it first";
     }
 

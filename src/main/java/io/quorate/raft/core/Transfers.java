@@ -33,13 +33,13 @@ final class Transfers {
             refuse(
                     step,
                     wanted.number(),
-                    "leadership is being handed over to "
-                            + step.state.transfer.get().target() + " already");
+                    "leadership is already being transferred to "
+                            + step.state.transfer.get().target());
         } else if (target.isEmpty()) {
             refuse(
                     step,
                     wanted.number(),
-                    wanted.to().map(id -> Successors.whyNot(step, id)).orElse("no other voter is heard"));
+                    wanted.to().map(id -> Successors.whyNot(step, id)).orElse("no other voter is reachable"));
         } else {
             begin(step, Optional.of(wanted.number()), target.get(), false);
         }
@@ -62,7 +62,7 @@ final class Transfers {
         } else if (target.isPresent()) {
             begin(step, Optional.empty(), target.get(), true);
         } else {
-            Roles.resign(step, "this node abstains from leading");
+            Roles.resign(step, "this node is declining leadership");
         }
     }
 
@@ -149,7 +149,7 @@ final class Transfers {
             return;
         }
         if (transfer.stepDown()) {
-            Roles.resign(step, "this node abstains from leading");
+            Roles.resign(step, "this node is declining leadership");
         } else {
             takeBack(step, transfer);
         }

@@ -35,25 +35,30 @@ final class BetterPlaced {
             return Optional.empty();
         }
         Optional<Choice> near = find(
-                BetterPlaced::isCandidate, c -> isAt(failedPlace, c), "a preferred candidate where the primary was");
+                BetterPlaced::isCandidate,
+                c -> isAt(failedPlace, c),
+                "a preferred candidate in the primary's location");
         if (near.isPresent() || isCandidate(first)) {
             return near;
         }
         Optional<Choice> preferred = find(
                         BetterPlaced::isCandidate,
                         c -> isAt(first.member().place(), c),
-                        "a preferred candidate in the same place as the most advanced replica")
+                        "a preferred candidate in the same location as the most advanced replica")
                 .or(() -> find(BetterPlaced::isCandidate, c -> true, "a preferred candidate"));
         return preferred.isPresent() || first.rule() != PromotionRule.PREFER_NOT ? preferred : neutral();
     }
 
     private Optional<Choice> neutral() {
         String notThat = ", since " + first.key() + " is prefer_not";
-        return find(BetterPlaced::isNeutral, c -> isAt(failedPlace, c), "neutral and where the primary was" + notThat)
+        return find(
+                        BetterPlaced::isNeutral,
+                        c -> isAt(failedPlace, c),
+                        "neutral and in the primary's location" + notThat)
                 .or(() -> find(
                         BetterPlaced::isNeutral,
                         c -> isAt(first.member().place(), c),
-                        "neutral and in the same place as the most advanced replica" + notThat))
+                        "neutral and in the same location as the most advanced replica" + notThat))
                 .or(() -> find(BetterPlaced::isNeutral, c -> true, "neutral" + notThat));
     }
 

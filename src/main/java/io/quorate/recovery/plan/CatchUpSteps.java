@@ -38,7 +38,7 @@ final class CatchUpSteps {
         }
         List<Step> own = stages.isEmpty() ? applying(successor) : List.of();
         if (!own.isEmpty()) {
-            stages.add(PromotionSteps.vital("Let " + successor.key() + " apply its relay logs", successor.key(), own));
+            stages.add(PromotionSteps.vital("Apply the relay logs on " + successor.key(), successor.key(), own));
         }
         return new Plan(stages);
     }
@@ -76,7 +76,7 @@ final class CatchUpSteps {
             List<Step> ending = new ArrayList<>(applying(donor));
             ending.add(new Step.ReadLogEnd(donor.key()));
             stages.add(Stage.of(
-                    "Read where the log of " + donor.key() + " ends", new Strand(donor.key(), IfItFails.NOTE, ending)));
+                    "Read the binlog coordinates of " + donor.key(), new Strand(donor.key(), IfItFails.NOTE, ending)));
         }
         List<Step> steps = new ArrayList<>();
         steps.add(new Step.StopReplication(key, channel, Step.Threads.BOTH));

@@ -54,7 +54,7 @@ public final class CompletionPlanner {
             PrimaryFailure failure, Instance successor, Measurement measurement, List<Instance> moved) {
         SortedMap<InstanceKey, String> silent = new TreeMap<>(measurement.failures());
         Orphans.unreachable(failure.topology(), failure.failed())
-                .forEach(member -> silent.putIfAbsent(member.key(), "it does not answer"));
+                .forEach(member -> silent.putIfAbsent(member.key(), "it is unreachable"));
         Contenders left = Contenders.of(failure, withoutFollowers(measurement.readings(), successor.key()));
         Optional<Reach> reached =
                 left.areByLog() ? Optional.empty() : successor.gtid().executed().map(Reach.Transactions::new);
@@ -106,6 +106,6 @@ public final class CompletionPlanner {
         }
         return strands.isEmpty()
                 ? Plan.NOTHING
-                : Plan.of(new Stage("Start the replicas that were moved and stand still", strands));
+                : Plan.of(new Stage("Start the replicas that were repointed and are still stopped", strands));
     }
 }

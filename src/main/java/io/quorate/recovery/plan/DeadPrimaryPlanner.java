@@ -46,7 +46,7 @@ public final class DeadPrimaryPlanner {
                 .map(replica ->
                         Strand.of(replica.key(), Strand.IfItFails.LOSE_IT, new Step.ReadPositions(replica.key())))
                 .toList();
-        return Plan.of(new Stage("Look at the replicas once more", strands));
+        return Plan.of(new Stage("Probe the replicas again", strands));
     }
 
     /** What to do first; or a refusal, with nothing touched. */
@@ -214,9 +214,9 @@ public final class DeadPrimaryPlanner {
                 against.add(Objection.overridable("it has no GTIDs, and others have"));
             }
             if (contenders.isIncomparable(contender)) {
-                against.add(Objection.overridable("it read the log of "
+                against.add(Objection.overridable("it read the binary log of "
                         + contender.log().map(InstanceKey::toString).orElse("nobody")
-                        + ", so that nothing tells whether it has what others have"));
+                        + ", so its position cannot be compared with those of the other replicas"));
             }
             String tried = measurement.ruledOut().get(contender.key());
             if (tried != null) {
@@ -235,12 +235,12 @@ public final class DeadPrimaryPlanner {
         if (failure.openRival().isPresent()) {
             InstanceKey rival = failure.openRival().get();
             return Optional.of(Refusal.of(
-                    rival + ", the other co-primary, takes writes, so that nobody else is opened beside it;"
-                            + " set-read-only it first, or let it take over",
+                    rival + ", the other co-primary, is writable, so no second server is made writable; run"
+                            + " set-read-only on it first, or promote it",
                     verdicts));
         }
         if (contenders.isEmpty()) {
-            return Optional.of(Refusal.of("no replica of " + failure.failed() + " answers", verdicts));
+            return Optional.of(Refusal.of("no replica of " + failure.failed() + " is reachable", verdicts));
         }
         if (contenders.all().stream().anyMatch(judgement::mayBePromoted)) {
             return Optional.empty();
@@ -249,7 +249,7 @@ public final class DeadPrimaryPlanner {
         failure.designated()
                 .ifPresentOrElse(
                         wanted -> reasons.add(judgement.whyNot(
-                                wanted, failure.isWantedByRule() ? "is the other co-primary" : "was asked for")),
+                                wanted, failure.isWantedByRule() ? "is the other co-primary" : "was requested")),
                         () -> reasons.add("no replica of " + failure.failed() + " may be promoted"));
         verdicts.forEach(v -> reasons.add(v.describe()));
         return Optional.of(new Refusal(reasons, verdicts));
@@ -269,7 +269,7 @@ public final class DeadPrimaryPlanner {
         all.addAll(Orphans.reachable(failure.topology(), failure.failed()));
         Map<InstanceKey, String> silent = new HashMap<>();
         all.forEach(member ->
-                silent.put(member.key(), measurement.failures().getOrDefault(member.key(), "it does not answer")));
+                silent.put(member.key(), measurement.failures().getOrDefault(member.key(), "it is unreachable")));
         contenders.all().forEach(c -> silent.remove(c.key()));
         return silent;
     }

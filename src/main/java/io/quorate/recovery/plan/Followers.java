@@ -82,7 +82,7 @@ final class Followers {
 
     private void addByGtid(Contender replica) {
         if (replica.positioning().isEmpty() || head.reached().isEmpty()) {
-            lost.put(replica.key(), "it cannot be placed below another server without GTIDs");
+            lost.put(replica.key(), "it cannot be repointed without GTIDs");
             return;
         }
         Optional<String> surplus = surplus(replica);
@@ -97,7 +97,7 @@ final class Followers {
     private Optional<String> unreachable(Contender replica, Optional<GtidSet> has) {
         return has.map(set -> GtidReach.reasonAgainst(
                         replica.key(), set, head.key(), head.instance().gtid().purged()))
-                .orElseGet(() -> Optional.of("it does not tell what it has executed"));
+                .orElseGet(() -> Optional.of("its executed position is unknown"));
     }
 
     /** What it has that the head will never have; empty when there is nothing, or when nothing tells. */
@@ -116,7 +116,7 @@ final class Followers {
         if (replica.instance().isBinlogServer()) {
             lost.put(
                     replica.key(),
-                    "it is a binlog server, and holds the log of "
+                    "it is a binlog server that holds the binary log of "
                             + replica.channel().source());
         } else if (isEqual && (replica.isApplied() || (!areMarked && replica.canApply()))) {
             settle(replica, Means.LOG_END, Optional.empty(), true);
@@ -130,9 +130,9 @@ final class Followers {
     }
 
     private Optional<String> unplaced(Contender replica) {
-        String got = replica.received().map(Reach::toString).orElse("nowhere it tells");
-        return Optional.of("it has got to " + got + ", and without GTIDs or markers nothing tells where that is in the"
-                + " log of " + head.key() + " (AutoPseudoGTID)");
+        String got = replica.received().map(Reach::toString).orElse("an unknown position");
+        return Optional.of("it is at " + got + ", which cannot be mapped to the binary log of " + head.key()
+                + " without GTIDs or Pseudo-GTID (AutoPseudoGTID)");
     }
 
     private void settle(Contender replica, Means means, Optional<String> reason, boolean appliesFirst) {

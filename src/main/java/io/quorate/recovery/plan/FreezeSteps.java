@@ -41,11 +41,11 @@ final class FreezeSteps {
                                 contender.key(), contender.channel().name(), threads(contender))));
             }
         }
-        String purpose = "Cut the replicas off and read how far each has got";
+        String purpose = "Stop the replicas' I/O threads and read their positions";
         return new Freeze(
                 Plan.of(new Stage(purpose, freezing)),
                 Plan.of(new Stage(purpose, patient)),
-                Plan.of(new Stage("Let the replicas connect to their source again", thawing)));
+                Plan.of(new Stage("Restart the replicas' I/O threads", thawing)));
     }
 
     /** A candidate that could not be promoted may have been stopped altogether. */

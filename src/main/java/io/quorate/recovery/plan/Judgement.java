@@ -49,7 +49,7 @@ record Judgement(Map<InstanceKey, List<Objection>> objections, Optional<Instance
     /** @param since why it is wanted: "was asked for" */
     String whyNot(InstanceKey wanted, String since) {
         if (!objections.containsKey(wanted)) {
-            return wanted + " is not a replica that lost its source and answers";
+            return wanted + " is not a reachable replica of the failed server";
         }
         List<String> firm = objections.get(wanted).stream()
                 .filter(o -> !o.isOverridable())

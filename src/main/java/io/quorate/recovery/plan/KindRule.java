@@ -36,16 +36,16 @@ public record KindRule(RecoveryKind kind, Optional<ClusterFilter> filter, String
                         kind,
                         policy.constraints().deciding(RecoveryKeys.RECOVER_LOCKED_SEMI_SYNC_MASTER),
                         policy.others().moves().semiSync() != SemiSyncRule.ALL,
-                        "semi-sync is left as it is; " + semiSyncSwitch(policy.constraints()) + " lets it be adjusted");
-            case TAKEOVER -> everywhere(kind, "", false, "a takeover is asked for, and begins by no diagnosis");
+                        "semi-sync adjustment is disabled; " + semiSyncSwitch(policy.constraints()) + " enables it");
+            case TAKEOVER -> everywhere(kind, "", false, "a takeover starts only on request");
             case WRITABILITY ->
                 everywhere(
                         kind,
                         policy.constraints().deciding(RecoveryKeys.RECOVER_NON_WRITEABLE_MASTER),
                         policy.others().opensPrimary(),
-                        "a read-only primary is left closed; "
+                        "recovery of a read-only primary is disabled; "
                                 + policy.constraints().decider(RecoveryKeys.RECOVER_NON_WRITEABLE_MASTER)
-                                + " lets it be opened");
+                                + " enables it");
         };
     }
 

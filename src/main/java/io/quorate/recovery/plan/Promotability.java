@@ -93,9 +93,7 @@ final class Promotability {
         constraints.ignoredHosts().stream()
                 .filter(p -> p.mayBeFoundIn(contender.key().toString()))
                 .findFirst()
-                .ifPresent(p ->
-                        found.add(Objection.firm(constraints.decider(RecoveryKeys.PROMOTION_IGNORE_HOSTNAME_FILTERS)
-                                + " names it (" + p + ")")));
+.ifPresent(p -> found.add(Objection.firm("it matches " + constraints.decider(RecoveryKeys.PROMOTION_IGNORE_HOSTNAME_FILTERS) + " (" + p + ")")));
         if (contender.instance().isBinlogServer()) {
             found.add(Objection.firm("it is a binlog server"));
         }
@@ -105,7 +103,7 @@ final class Promotability {
         if (!instance.binaryLog().isEnabled()) {
             found.add(Objection.firm("it has no binary log"));
         } else if (!instance.binaryLog().logsReplicaUpdates()) {
-            found.add(Objection.firm("it does not log what it replicates (log_replica_updates is off)"));
+            found.add(Objection.firm("it does not log replicated transactions (log_replica_updates is off)"));
         }
     }
 
@@ -115,13 +113,14 @@ final class Promotability {
                     + majority.version().line() + " of most replicas"));
         }
         if (instance.binaryLog().formatRank() > majority.formatRank()) {
-            found.add(blemish("it logs as " + instance.binaryLog().format() + ", unlike most replicas"));
+            found.add(blemish("its binlog_format is " + instance.binaryLog().format() + ", unlike most replicas"));
         }
     }
 
     private void addPlaceObjections(Member candidate, List<Objection> found) {
         if (failed.instance().isEmpty() && (constraints.sameDataCenter() || constraints.sameRegion())) {
-            found.add(Objection.firm("the place of " + failed.key() + " is unknown, and it may not be left"));
+            found.add(Objection.firm("the location of " + failed.key()
+                    + " is unknown, and failover to another location is not allowed"));
             return;
         }
         Place here = failed.place();
@@ -138,7 +137,7 @@ final class Promotability {
 
     private void addProgressObjections(Contender contender, List<Objection> found) {
         if (contender.isDelayed()) {
-            found.add(Objection.overridable("it is delayed on purpose by "
+            found.add(Objection.overridable("it has a configured delay of "
                     + contender.channel().configuredDelay().toSeconds() + " s"));
         }
         if (contender.hasErrant()) {

@@ -119,7 +119,7 @@ final class PromotionSteps {
     Plan opening(InstanceKey successor) {
         Step writable = new Step.SetReadOnly(successor, false, false, Step.STATEMENT_LIMIT);
         return policy.promotion().isApplied()
-                ? Plan.of(vital("Let " + successor + " take writes", successor, List.of(writable)))
+                ? Plan.of(vital("Make " + successor + " writable", successor, List.of(writable)))
                 : Plan.NOTHING;
     }
 
@@ -154,10 +154,10 @@ final class PromotionSteps {
         }
         List<Stage> stages = new ArrayList<>();
         if (!now.isEmpty()) {
-            stages.add(new Stage("Let the others follow " + successor.key(), now));
+            stages.add(new Stage("Repoint the other replicas to " + successor.key(), now));
         }
         if (!later.isEmpty()) {
-            stages.add(new Stage("Let replicas that are late follow " + successor.key(), later));
+            stages.add(new Stage("Repoint the late replicas to " + successor.key(), later));
         }
         return new Plan(stages);
     }
@@ -228,14 +228,14 @@ final class PromotionSteps {
 
     private Plan closing(Duration limit) {
         return Plan.of(Stage.of(
-                "Try to close " + failed + " for writes",
+                "Try to set " + failed + " read-only",
                 Strand.of(failed, IfItFails.NOTE, new Step.SetReadOnly(failed, true, true, limit))));
     }
 
     /** For a primary that cannot be closed since its commits hang: nobody gets an answer to a write from it any more. */
     Plan turningAway() {
         return Plan.of(Stage.of(
-                "Turn the clients of " + failed + " away",
+                "Enable offline_mode on " + failed,
                 Strand.of(failed, IfItFails.NOTE, new Step.Perform(failed, new ServerAction.TurnAwayClients(true)))));
     }
 
@@ -243,11 +243,11 @@ final class PromotionSteps {
     Plan reopening(boolean wereTurnedAway) {
         List<Stage> stages = new ArrayList<>();
         stages.add(Stage.of(
-                "Let " + failed + " take writes again",
+                "Make " + failed + " writable again",
                 Strand.of(failed, IfItFails.NOTE, new Step.SetReadOnly(failed, false, false, FENCING_LIMIT))));
         if (wereTurnedAway) {
             stages.add(Stage.of(
-                    "Let clients in at " + failed + " again",
+                    "Disable offline_mode on " + failed,
                     Strand.of(
                             failed,
                             IfItFails.NOTE,
@@ -268,8 +268,6 @@ final class PromotionSteps {
                             new Step.StopReplication(replica.key(), channel, Step.Threads.BOTH),
                             new Step.DetachSource(replica.key(), channel, failed))));
         }
-        return strands.isEmpty()
-                ? Plan.NOTHING
-                : Plan.of(new Stage("Cut lost replicas off " + failed + " for good", strands));
+        return strands.isEmpty() ? Plan.NOTHING : Plan.of(new Stage("Detach lost replicas from " + failed, strands));
     }
 }

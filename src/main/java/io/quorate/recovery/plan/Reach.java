@@ -89,7 +89,7 @@ sealed interface Reach {
         @Override
         public String words(long amount) {
             long files = (amount + FILE / 2) / FILE;
-            return (files == 0 ? Amount.of(amount, "byte") : Amount.of(files, "file")) + " of log";
+            return (files == 0 ? Amount.of(amount, "byte") : Amount.of(files, "file")) + " of binary log";
         }
 
         @Override
@@ -100,7 +100,7 @@ sealed interface Reach {
 
         @Override
         public String toString() {
-            return at + " in the log of " + log;
+            return at + " in the binary log of " + log;
         }
     }
 }

@@ -26,7 +26,7 @@ import java.util.Optional;
  */
 public final class RecoveryGate {
 
-    private static final String FORCED = "an operator's command passes it";
+    private static final String FORCED = "bypassed by an operator's command";
 
     private final FailureSummary failure;
     private final KindRule kind;
@@ -129,7 +129,7 @@ public final class RecoveryGate {
                         Gate.RUNNING_RECOVERY,
                         describe(r) + " is running",
                         "",
-                        "wait for its end; see what it does: quorate-client recovery-steps " + r.uid()))
+                        "wait for it to finish; to see its progress: quorate-client recovery-steps " + r.uid()))
                 .orElseGet(() -> Check.pass(Gate.RUNNING_RECOVERY, "no other recovery is running", ""));
     }
 
@@ -138,7 +138,7 @@ public final class RecoveryGate {
                 .map(objection -> Check.fail(Gate.KIND_SWITCH, objection, kind.key(), ""))
                 .orElseGet(() -> Check.pass(
                         Gate.KIND_SWITCH,
-                        "this kind of repair is on",
+                        "this recovery type is enabled",
                         kind.filter().isPresent() ? "" : kind.key()));
     }
 
@@ -154,12 +154,12 @@ public final class RecoveryGate {
 
     private Check filter() {
         if (kind.filter().isEmpty()) {
-            return Check.pass(Gate.CLUSTER_FILTER, "none is needed for this kind", "");
+            return Check.pass(Gate.CLUSTER_FILTER, "this recovery type needs no filter", "");
         }
         Optional<String> covering = kind.coveredBy(failure.clusterName(), failure.clusterAlias());
         if (kind.isDecided()) {
             return covering.isPresent()
-                    ? Check.pass(Gate.CLUSTER_FILTER, "the policy of the cluster says so", kind.key())
+                    ? Check.pass(Gate.CLUSTER_FILTER, "enabled by the cluster policy", kind.key())
                     : Check.fail(
                             Gate.CLUSTER_FILTER,
                             "the policy of the cluster " + failure.clusterName() + aliasOf()
@@ -225,8 +225,8 @@ public final class RecoveryGate {
                         Gate.REPLACED,
                         failure.key() + " was replaced by " + r.successor().orElseThrow() + " in " + describe(r),
                         "",
-                        "let it replicate again: quorate-client rejoin " + failure.key()))
-                .orElseGet(() -> Check.pass(Gate.REPLACED, "nobody has replaced it", ""));
+                        "make it a replica: quorate-client rejoin " + failure.key()))
+                .orElseGet(() -> Check.pass(Gate.REPLACED, "it has not been replaced", ""));
     }
 
     private Check earlier() {
@@ -244,7 +244,7 @@ public final class RecoveryGate {
                         "quorate-client ack-cluster-recoveries " + cluster() + " --reason \"seen\"; else it ends in "
                                 + Duration.between(now, r.activeUntil()).toSeconds() + " s"))
                 .orElseGet(() -> Check.pass(
-                        Gate.EARLIER_RECOVERY, "no earlier recovery stands in the way", "RecoveryPeriodBlockSeconds"));
+                        Gate.EARLIER_RECOVERY, "no earlier recovery blocks this one", "RecoveryPeriodBlockSeconds"));
     }
 
     private Optional<Member> failed() {

@@ -61,7 +61,7 @@ final class Selection {
         List<Contender> pool = withLeast(withLeast(candidates, c -> catchUp(c).unobtainable()), judgement::penalty);
         Contender first = pool.get(0);
         if (failure.designated().isPresent()) {
-            return winner(first, failure.isWantedByRule() ? "it is the other co-primary" : "an operator asked for it");
+            return winner(first, failure.isWantedByRule() ? "it is the other co-primary" : "an operator requested it");
         }
         List<Contender> takers =
                 pool.stream().filter(c -> canTakeOver(c, first)).toList();
@@ -130,8 +130,8 @@ final class Selection {
         Optional<Reach> reached = catchUp.reached();
         long amount = held.flatMap(p -> reached.map(p::beyond)).orElse(0L);
         String names = amount == 0 ? "" : ": " + held.orElseThrow().named(reached.orElseThrow());
-        return contenders.words(amount) + " that " + holder.key() + " received cannot be had from it and stay there"
-                + names;
+        return contenders.words(amount) + " that " + holder.key()
+                + " received cannot be copied from it and will stay only there" + names;
     }
 
     /** For each contender, the winner first. */
@@ -184,6 +184,6 @@ final class Selection {
         return List.of(
                 gap > 0
                         ? "it has received " + contenders.words(gap) + " fewer than " + name
-                        : name + " comes before it: " + winner.reason());
+                        : name + " ranks higher: " + winner.reason());
     }
 }

@@ -31,7 +31,7 @@ public final class Abandonment {
         String left = broken.undertaking().map(Abandonment::left).orElse("nothing had been changed");
         return new AbandonRecovery(
                 broken.uid(),
-                "node " + broken.node() + " did not bring it to its end: " + left + "; its steps tell how far it came",
+                "node " + broken.node() + " did not finish the recovery: " + left + "; see its steps for details",
                 now);
     }
 
@@ -40,6 +40,6 @@ public final class Abandonment {
         return undertaking
                 .successor()
                 .map(successor -> successor + " was being promoted")
-                .orElse(cutOff + " had been or were being cut off from their source");
+                .orElse("the I/O thread may have been stopped on " + cutOff);
     }
 }

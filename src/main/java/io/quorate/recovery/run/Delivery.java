@@ -75,7 +75,8 @@ final class Delivery {
                 .completeOnTimeout(Optional.empty(), ANSWER_LIMIT.toMillis(), TimeUnit.MILLISECONDS)
                 .thenApply(written -> {
                     if (written.isEmpty()) {
-                        place.record("what " + primary + " committed last is not known, and is not waited for");
+                        place.record("the last commit of " + primary
+                                + " is unknown; not waiting for replicas to receive it");
                     }
                     return written;
                 });
@@ -105,7 +106,7 @@ final class Delivery {
                 .thenApply(receiver -> {
                     String all = " has received all that " + failure.failed() + " committed";
                     place.recordSinceBegun(receiver.map(replica -> replica + all)
-                            .orElse("no replica that may be promoted" + all + "; it is waited for no longer"));
+                            .orElse("no replica that may be promoted" + all + "; no longer waiting"));
                     return failure;
                 });
     }

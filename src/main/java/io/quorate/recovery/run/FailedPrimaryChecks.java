@@ -55,7 +55,7 @@ final class FailedPrimaryChecks {
         }
         return answers()
                 .thenCompose(answers -> answers
-                        ? ifSameServer(failed + " answers again")
+                        ? ifSameServer(failed + " is reachable again")
                         : CompletableFuture.completedFuture(Optional.empty()));
     }
 

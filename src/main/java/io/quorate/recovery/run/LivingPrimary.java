@@ -57,13 +57,13 @@ final class LivingPrimary {
                     }
                     if (mustObey) {
                         return CompletableFuture.completedFuture(Optional.of(failure.failed()
-                                + " refuses clients, but works for others, and could not be closed; so nobody is"
-                                + " promoted"));
+                                + " refuses new connections but still serves existing ones, and could not be set"
+                                + " read-only; no replica is promoted"));
                     }
                     report.failures().forEach(strand -> {
-                        progress.error(failure.failed() + " could not be closed and may still take writes: "
+                        progress.error(failure.failed() + " could not be set read-only and may still accept writes: "
                                 + strand.stateLeft());
-                        place.record(failure.failed() + " could not be closed and may still take writes");
+                        place.record(failure.failed() + " could not be set read-only and may still accept writes");
                     });
                     return CompletableFuture.completedFuture(Optional.empty());
                 });
@@ -79,8 +79,8 @@ final class LivingPrimary {
                     return hasObeyed
                             ? Optional.empty()
                             : Optional.of(
-                                    failure.failed() + " cannot write, but answers, and could neither be closed nor"
-                                            + " its clients be turned away; so nobody is promoted");
+                                    failure.failed() + " is reachable but cannot commit, and neither read_only nor"
+                                            + " offline_mode could be set; no replica is promoted");
                 });
     }
 
@@ -95,8 +95,9 @@ final class LivingPrimary {
      */
     Optional<String> whyItStaysClosed(PrimaryFailure failure) {
         return isClosedByForce
-                ? Optional.of(failure.failed() + " was closed for writes first, and stays so: nobody takes writes;"
-                        + " set-writeable it, or promote another one")
+                ? Optional.of(failure.failed()
+                        + " was set read-only and stays read-only: the cluster has no writable server; run"
+                        + " set-writeable on it, or promote a replica")
                 : Optional.empty();
     }
 

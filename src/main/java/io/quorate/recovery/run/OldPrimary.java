@@ -91,7 +91,7 @@ final class OldPrimary {
             lines.close();
             // Who no longer leads cannot record it either.
             if (!report.failures().isEmpty() && report.fenced().isEmpty()) {
-                journal.accept((isClosed ? "closed, but not fenced entirely: " : "not closed for writes: ")
+                journal.accept((isClosed ? "read-only, but not fully fenced: " : "not set read-only: ")
                         + report.failures().get(0).stateLeft());
             }
         } else {

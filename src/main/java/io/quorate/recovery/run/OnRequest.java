@@ -93,7 +93,7 @@ public final class OnRequest {
         return CompletableFuture.completedFuture(form.refused(
                 found instanceof Another another
                         ? otherwiseUsed(request, another.entry().what())
-                        : "the same request was just withdrawn; ask again"));
+                        : "the same request was just withdrawn; retry"));
     }
 
     private <A> CompletionStage<A> recorded(Request request, Form<A> form, Entry entry) {
@@ -105,14 +105,14 @@ public final class OnRequest {
                         .flatMap(RecoveryRecord::result)
                         .map(result -> form.ended(known, result)))
                 .<CompletionStage<A>>map(CompletableFuture::completedFuture)
-                .orElseGet(() -> CompletableFuture.failedFuture(OutcomeUnknown.forGood(
-                        entry.node() + " began to " + entry.what() + " under request id " + request.id() + " at "
-                                + entry.touchedAt() + " and has not told how it ended; "
+                .orElseGet(() -> CompletableFuture.failedFuture(
+                        OutcomeUnknown.forGood(entry.node() + " began to " + entry.what() + " under request id "
+                                + request.id() + " at " + entry.touchedAt() + " and has not recorded a result; "
                                 + uid.map(known -> "see recovery " + known).orElse("see the recoveries since then")
-                                + ". It is not begun again under this id")));
+                                + ". The request is not repeated under this id")));
     }
 
     private static String otherwiseUsed(Request request, String what) {
-        return "request id " + request.id() + " was used already, to " + what + "; take a new id for each request";
+        return "request id " + request.id() + " was already used to " + what + "; use a new id for each request";
     }
 }

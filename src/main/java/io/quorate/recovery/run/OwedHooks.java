@@ -72,7 +72,7 @@ public final class OwedHooks {
         LeaderLease tenure = LeaderLease.now(with.log());
         return CompletableFuture.runAsync(() -> run(owed, with, journal, tenure), with.hookIo())
                 .exceptionally(failure -> {
-                    journal.record("the hooks after the recovery could not be run: " + failure.getMessage());
+                    journal.record("the post-recovery hooks could not be run: " + failure.getMessage());
                     return null;
                 })
                 .thenCompose(done -> journal.flushed())
@@ -83,8 +83,8 @@ public final class OwedHooks {
         RecoveryRecord.Result result = owed.result().orElseThrow();
         ClusterPolicy policy = with.policies().of(owed.failure().clusterName());
         HookContext context = HookContexts.after(HookContexts.of(owed, policy.recovery(), with.node()), result);
-        journal.record("node " + owed.node() + " stopped before it said that the hooks after the recovery had run;"
-                + " they are run on " + with.node() + ", some perhaps for the second time");
+        journal.record("node " + owed.node() + " stopped before confirming the post-recovery hooks; running them on "
+                + with.node() + ", so some may run twice");
         RecoveryServices.Hooks hooks = with.hooks().ofSet(policy.hookSet());
         for (HookPoint point : points(owed.kind(), result)) {
             if (tenure.objection().isPresent()) {

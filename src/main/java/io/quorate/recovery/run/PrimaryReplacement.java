@@ -136,8 +136,9 @@ public final class PrimaryReplacement implements Repair {
                     .flatMap(other -> other.channels().stream())
                     .anyMatch(channel -> channel.source().equals(candidate));
             if (isPrimary) {
-                return exits.fail(candidate + " was promoted before that node died, and does not answer any more:"
-                        + " acknowledge this recovery, and it is replaced like any other primary");
+                return exits.fail(candidate
+                        + " was promoted before the previous leader failed, and is now unreachable: acknowledge"
+                        + " this recovery to allow another failover");
             }
             progress.error(HalfPromoted.step(candidate));
             fence(candidate);
@@ -146,7 +147,7 @@ public final class PrimaryReplacement implements Repair {
     }
 
     private CompletionStage<Repaired> resumeWith(Instance successor, RecoveryRecord.Undertaking intent) {
-        place.record(successor.key() + " has given up its source already; what is left is done");
+        place.record("replication is already reset on " + successor.key() + "; resuming the remaining steps");
         undertakings.resume(intent);
         CompletionStage<List<Instance>> moved = probe(intent.cutOff());
         return readReplicas()
@@ -273,18 +274,19 @@ public final class PrimaryReplacement implements Repair {
         return planner.decide(failure, measurement)
                 .fold(
                         plan -> mayWait && plan.leavesBehind()
-                                ? freezePatiently(measurement, freeze, "the others lack what a replica has")
+                                ? freezePatiently(
+                                        measurement, freeze, "one replica has transactions that the others lack")
                                 : catchUp(new Attempt(plan, measurement, freeze)),
                         refusal -> mayWait
-                                ? freezePatiently(measurement, freeze, "nobody else may be promoted")
+                                ? freezePatiently(measurement, freeze, "no other replica may be promoted")
                                 : exits.refusedAfterFreeze(failure, refusal, freeze));
     }
 
     private CompletionStage<Repaired> freezePatiently(Measurement measurement, Freeze freeze, String why) {
         measurement
                 .connecting()
-                .forEach(key -> place.record(key + " waits for an answer of " + failure.failed()
-                        + ", and cannot be stopped before that is over, in a minute at the latest; " + why));
+                .forEach(key -> place.record(key + " is waiting for a response from " + failure.failed()
+                        + ", which blocks STOP REPLICA for up to a minute; " + why));
         return freeze(freeze.patiently(), measurement);
     }
 
@@ -297,8 +299,8 @@ public final class PrimaryReplacement implements Repair {
         plan.lossNotes().forEach(place::record);
         // Steps are recorded when they end, and this one may take minutes.
         plan.delay()
-                .ifPresent(step ->
-                        place.record("nobody can write before this is over: " + step.key() + ": " + step.describe()));
+                .ifPresent(step -> place.record(
+                        "writes are unavailable until this step finishes: " + step.key() + ": " + step.describe()));
         undertakings.promote(attempt.freeze(), plan.successor());
         return runOnCandidate(plan.catchUp(), attempt, this::fenceOldPrimary);
     }
@@ -344,7 +346,7 @@ public final class PrimaryReplacement implements Repair {
                 .answers()
                 .thenCompose(answers -> {
                     if (answers) {
-                        place.record("the primary came back too late: " + failure.failed() + " answers again");
+                        place.record("the primary came back too late: " + failure.failed() + " is reachable again");
                     }
                     return place.run(answers ? planner.close(failure) : Plan.NOTHING);
                 })
@@ -407,7 +409,7 @@ public final class PrimaryReplacement implements Repair {
 
     /** Goes on by itself, as for the failed primary: who hangs would keep everybody waiting. */
     private void fence(InstanceKey candidate) {
-        progress.lose(candidate, "it does not answer");
+        progress.lose(candidate, "it is unreachable");
         HalfPromoted.fence(place, candidate, planner.fence(failure, candidate));
     }
 }

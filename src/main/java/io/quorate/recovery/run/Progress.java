@@ -113,7 +113,7 @@ public final class Progress {
         report.failures().stream()
                 .filter(strand -> !isApplying(strand) && !isConnecting(strand))
                 .forEach(f -> failures.put(
-                        f.key(), f.failure().map(s -> s.outcome().reason()).orElse("it was not read")));
+                        f.key(), f.failure().map(s -> s.outcome().reason()).orElse("its position was not read")));
         // Who was read, but not cut off, may go on.
         readings.keySet().removeAll(failures.keySet());
         Set<InstanceKey> connecting = report.failures().stream()

@@ -111,7 +111,7 @@ public final class RecoveryContext implements AutoCloseable {
                     try (ServerGateway line = with.gateways().forLooking(key, limit)) {
                         return Optional.of(line.probe());
                     } catch (ServerException e) {
-                        record(key + " does not answer: " + e.getMessage());
+                        record(key + " is unreachable: " + e.getMessage());
                         return Optional.empty();
                     }
                 },

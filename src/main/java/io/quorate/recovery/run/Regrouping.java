@@ -138,7 +138,8 @@ final class Regrouping {
                 .filter(strand -> !progress.lost().containsKey(strand.key()))
                 .filter(strand -> strand.steps().stream().noneMatch(Step.StartReplication.class::isInstance))
                 .forEach(strand -> place.record(strand.key()
-                        + " stays stopped, as somebody had left it; start-replica lets it follow " + plan.successor()));
+                        + " was stopped before the recovery and stays stopped; run start-replica to replicate from "
+                        + plan.successor()));
     }
 
     /** A replica that is planned to start at the end of the successor's log has read exactly what the successor has. */

@@ -46,7 +46,7 @@ final class ReplacementExits {
 
     RecoveryRecord.Result refused(Refusal refusal) {
         refusal.reasons().forEach(this::failed);
-        return failed("nobody is promoted");
+        return failed("no replica is promoted");
     }
 
     /** Leaves every server as it is. */
@@ -56,7 +56,7 @@ final class ReplacementExits {
 
     /** Leadership was lost, or the recovery was cancelled. */
     CompletionStage<Repaired> interrupted(String reason) {
-        return CompletableFuture.completedFuture(new Repaired(failed("broken off: " + reason), Optional.of(reason)));
+        return CompletableFuture.completedFuture(new Repaired(failed("interrupted: " + reason), Optional.of(reason)));
     }
 
     CompletionStage<Repaired> refusedBeforeFreeze(PrimaryFailure failure, Refusal refusal) {
@@ -75,23 +75,23 @@ final class ReplacementExits {
         }
         return place.run(preparation.foldPreparation(Freeze::thaw, refusal -> Plan.NOTHING))
                 .thenCompose(thawed -> fail("the primary came back: " + evidence
-                        + "; its replicas are let go again, and nobody is promoted"));
+                        + "; restarting the replicas' I/O threads; no replica is promoted"));
     }
 
     /** Going on would lose what the primary has committed since its return. */
     CompletionStage<Repaired> primaryBackAfterFreeze(String evidence, Freeze freeze) {
         return thaw(
                         freeze,
-                        failed("the primary came back while its replicas were cut off: " + evidence
-                                + "; they are let go again, and nobody is promoted"))
+                        failed("the primary came back while the replicas' I/O threads were stopped: " + evidence
+                                + "; restarting them; no replica is promoted"))
                 .thenCompose(ReplacementExits::ended);
     }
 
     CompletionStage<Repaired> fencingVetoed(PrimaryFailure failure, String veto, Freeze freeze) {
         return thaw(
                         freeze,
-                        failed(failure.failed() + " is not fenced, and may take writes: vetoed by " + veto
-                                + "; its replicas are let go again, and nobody is promoted"))
+                        failed(failure.failed() + " is not fenced and may accept writes: vetoed by " + veto
+                                + "; restarting the replicas' I/O threads; no replica is promoted"))
                 .thenCompose(result -> restorePrimary(failure, result));
     }
 
@@ -99,8 +99,9 @@ final class ReplacementExits {
     CompletionStage<Repaired> primaryStillWritable(PlanReport closing, InstanceKey candidate) {
         return closing.fenced()
                 .map(this::interrupted)
-                .orElseGet(() -> fail(closing.failures().get(0).stateLeft() + "; so that " + candidate
-                        + ", which has forgotten its source, is not made writable; look at both"));
+                .orElseGet(() -> fail(closing.failures().get(0).stateLeft() + "; " + candidate
+                        + " stays read-only with replication reset, because the old primary may still accept"
+                        + " writes. Fence the old primary, then run set-writeable on " + candidate));
     }
 
     /** Lets a living primary take writes again, unless an operator forced its replacement. */

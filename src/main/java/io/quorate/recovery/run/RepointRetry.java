@@ -120,13 +120,13 @@ final class RepointRetry {
                     && recovery.result()
                             .filter(result -> result.lostReplicas().contains(key))
                             .isPresent();
-            return isDown ? new RetryPlanner.GiveUp("it is down") : new RetryPlanner.Wait("it does not answer");
+            return isDown ? new RetryPlanner.GiveUp("it is down") : new RetryPlanner.Wait("it is unreachable");
         }
         Optional<InstanceKey> wanted = target(recovery);
         Optional<Instance> target = wanted.flatMap(this::probe);
         if (wanted.isPresent() && target.isEmpty()) {
             backOff();
-            return new RetryPlanner.Wait(wanted.get() + " does not answer");
+            return new RetryPlanner.Wait(wanted.get() + " is unreachable");
         }
         if (target.filter(this::replicatesFromReplica).isPresent()) {
             return new RetryPlanner.GiveUp(wanted.orElseThrow() + " now replicates from it");

@@ -54,7 +54,7 @@ public final class Undertakings {
                         place.assignment().uid(), place.tenure().epoch(), undertaking))
                 .handle((outcome, error) -> error == null
                         ? outcome.fold(id -> Optional.<String>empty(), Optional::of)
-                        : Optional.of("the group could not be told what comes next: " + error.getMessage()));
+                        : Optional.of("failed to store the next recovery phase: " + error.getMessage()));
         return latest;
     }
 }

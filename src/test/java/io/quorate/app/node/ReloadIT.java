@@ -44,8 +44,9 @@ class ReloadIT {
                                 .command("reload-configuration")
                                 .path("Message")
                                 .asText())
-                        .isEqualTo("Configuration read again; in force now: MySQLTopologyPassword,"
-                                + " RecoverMasterClusterFilters; after a restart: InstancePollSeconds");
+                        .isEqualTo(
+                                "Configuration reloaded; now active: MySQLTopologyPassword, RecoverMasterClusterFilters;"
+                                        + " after a restart: InstancePollSeconds");
                 awaitAnswers(node, server, true);
                 assertThat(filters(node)).isEqualTo("alias=nobody");
 
@@ -54,7 +55,7 @@ class ReloadIT {
                 await().atMost(Duration.ofSeconds(60))
                         .untilAsserted(
                                 () -> assertThat(node.operator().read("audit").findValuesAsText("Message"))
-                                        .anyMatch(message -> message.startsWith("SIGHUP: Configuration not taken over")
+                                        .anyMatch(message -> message.startsWith("SIGHUP: Reload failed")
                                                 && message.contains("RecoverMasterClusterFilters")));
                 assertThat(filters(node)).isEqualTo("alias=nobody");
             }

@@ -99,7 +99,7 @@ final class PageNode implements AutoCloseable {
         FailureSummary failure = new FailureSummary(
                 SampleServers.key("db1"),
                 "DeadMaster",
-                "The primary does not answer; all its replicas lost it",
+                "The primary is unreachable; all its replicas lost it",
                 List.of(evidence),
                 "db1:3306",
                 "shop",

@@ -76,7 +76,7 @@ class UnixSocketTest {
     void theClientSaysWhichSocketNobodyListensAt() {
         ClientSettings settings = ClientSettings.of("unix:" + socket()).withPatience(Duration.ZERO);
         assertThatThrownBy(() -> QuorateClient.await(QuorateClient.of(settings).call(Call.read("lb-check"))))
-                .hasMessageContaining("nobody listens at the socket " + socket());
+                .hasMessageContaining("cannot connect to the socket " + socket());
     }
 
     @Test

@@ -57,14 +57,14 @@ class CloneRunnerTest {
     void whatWasRefusedBeforeItBeganIsToldInTheServersWords() throws ServerException {
         cloning.failure = Optional.of(failure(1227));
         answers.addAll(List.of(EARLIER, EARLIER));
-        assertThat(take(Duration.ofMinutes(1))).contains("error 1227; GRANT it there to this program's account");
+        assertThat(take(Duration.ofMinutes(1))).contains("error 1227; GRANT it to the topology account on that server");
     }
 
     @Test
     void aCopyThatBrokeOffLeavesNoDataToRelyOn() throws ServerException {
         answers.addAll(List.of(Optional.empty(), copy("today", State.FAILED, "disk full")));
         assertThat(take(Duration.ofMinutes(1)))
-                .contains("the copy broke off: disk full; its own data may be gone: repeat it");
+                .contains("the clone was interrupted: disk full; the server's data may be lost: repeat the clone");
         assertThat(servers.server("db1").isWritable()).isFalse();
     }
 
@@ -75,7 +75,7 @@ class CloneRunnerTest {
         assertThat(take(Duration.ZERO))
                 .get()
                 .asString()
-                .contains("it has not come back", "error 3707", "Start it, then set-read-only db1:3306");
+                .contains("it has not restarted", "error 3707", "Start it, run set-read-only db1:3306");
     }
 
     private static ServerException failure(int number) {

@@ -85,7 +85,7 @@ class HistoryResetTest {
 
     @Test
     void replacesNoHistoryThatIsThere() throws ServerException {
-        assertThat(reset().restore(KEPT)).get().asString().contains("counts as executed");
+        assertThat(reset().restore(KEPT)).get().asString().contains("gtid_executed is");
         assertThat(server.executed).isEqualTo(KEPT.union(ERRANT));
     }
 

@@ -23,7 +23,7 @@ class LeaderLeaseTest {
     @Test
     void itIsOverWhenAnotherNodeLeads() {
         log.loseLeadership();
-        assertThat(tenure.objection()).contains("leadership has changed, n2 leads now");
+        assertThat(tenure.objection()).contains("leadership has changed, n2 is now the leader");
         assertThat(tenure.isInDoubt()).isFalse();
     }
 
@@ -31,7 +31,7 @@ class LeaderLeaseTest {
     void aLeaderThatIsNotSureMayNotAndMayAgainInAMoment() {
         Leadership sure = log.leadership();
         log.lead(new Leadership(false, sure.epoch(), sure.leader()));
-        assertThat(tenure.objection()).contains("this node leads, but a majority has to confirm that");
+        assertThat(tenure.objection()).contains("a majority has not confirmed this node's leadership");
         assertThat(tenure.isInDoubt()).isTrue();
         log.lead(sure);
         assertThat(tenure.objection()).isEmpty();

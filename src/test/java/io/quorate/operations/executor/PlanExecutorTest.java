@@ -83,10 +83,10 @@ class PlanExecutorTest {
 
     @ParameterizedTest(name = "failing at {0}")
     @CsvSource(delimiter = '|', textBlock = """
-            stop        | SERVER_ERROR | db2:3306: stop replication: failed after 0 ms: db2:3306 was told to fail at stop; not done: forget its source, make it writable
-            reset       | SERVER_ERROR | db2:3306: forget its source: failed after 0 ms: db2:3306 was told to fail at reset; done before: stop replication; not done: make it writable
-            setReadOnly | SERVER_ERROR | db2:3306: make it writable: failed after 0 ms: db2:3306 was told to fail at setReadOnly; done before: stop replication, forget its source
-            setReadOnly | TIMEOUT      | db2:3306: make it writable: failed after 0 ms: db2:3306 was told to fail at setReadOnly; it may have happened nevertheless; done before: stop replication, forget its source
+            stop        | SERVER_ERROR | db2:3306: stop replication: failed after 0 ms: db2:3306 was told to fail at stop; not done: reset replication, make it writable
+            reset       | SERVER_ERROR | db2:3306: reset replication: failed after 0 ms: db2:3306 was told to fail at reset; done before: stop replication; not done: make it writable
+            setReadOnly | SERVER_ERROR | db2:3306: make it writable: failed after 0 ms: db2:3306 was told to fail at setReadOnly; done before: stop replication, reset replication
+            setReadOnly | TIMEOUT      | db2:3306: make it writable: failed after 0 ms: db2:3306 was told to fail at setReadOnly; it may still have taken effect; done before: stop replication, reset replication
             """)
     void aVitalStepThatFailsEndsThePlanAndTellsWhatStateItLeft(String call, ProbeFailure.Kind kind, String state) {
         servers.server("db2").failOn(call, kind);
@@ -122,7 +122,7 @@ class PlanExecutorTest {
         assertThat(servers.server("db2").isWritable()).isFalse();
         assertThat(servers.server("db2").calls()).containsExactly("stop BOTH", "reset");
         assertThat(servers.server("db3").calls()).isEmpty();
-        assertThat(told).last().isEqualTo("db2:3306: make it writable: not begun: node n2 leads now");
+        assertThat(told).last().isEqualTo("db2:3306: make it writable: not started: node n2 leads now");
     }
 
     @Test
@@ -164,7 +164,7 @@ class PlanExecutorTest {
                 .extracting(ServerStepsReport::stateLeft)
                 .asString()
                 .contains("make it super-read-only: failed after")
-                .contains("it may have happened nevertheless");
+                .contains("it may still have taken effect");
     }
 
     @Test

@@ -73,7 +73,7 @@ class ReplicationStartCheckTest {
     void aSourceThatIsGoneIsNotWaitedFor() throws ServerException {
         servers.server("db1").die();
         assertThat(await(new Step.AwaitReplicating(REPLICA, "", Duration.ofHours(1))))
-                .contains("it does not replicate yet, since db1:3306 does not answer");
+                .contains("it does not replicate yet, because db1:3306 is unreachable");
         assertThat(looks()).as("about a second").isEqualTo(50);
     }
 

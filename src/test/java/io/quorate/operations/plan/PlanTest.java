@@ -34,11 +34,11 @@ class PlanTest {
         assertThat(plan).hasToString("""
                 1. Promote db2:3306
                    db2:3306: stop replication
-                   db2:3306: forget its source
+                   db2:3306: reset replication
                    db2:3306: make it writable
                 2. Let the others follow
                    db3:3306: replicate from db2:3306 on channel 'orders', by GTID
-                   db3:3306: see it replicate on channel 'orders' (at most 1500 ms)
+                   db3:3306: verify replication on channel 'orders' (at most 1500 ms)
                 """);
         assertThat(plan.servers()).containsExactly(DB2, DB3);
     }
@@ -46,7 +46,7 @@ class PlanTest {
     @Test
     void aStrandStaysOnItsServer() {
         assertThatThrownBy(() -> Strand.of(DB2, IfItFails.NOTE, new Step.ReadPositions(DB3)))
-                .hasMessage("a strand on db2:3306 holds a step on db3:3306");
+                .hasMessage("the steps for db2:3306 include a step for db3:3306");
     }
 
     @Test

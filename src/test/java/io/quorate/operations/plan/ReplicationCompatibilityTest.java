@@ -29,7 +29,7 @@ class ReplicationCompatibilityTest {
     void aSourceNeedsABinaryLogOfWhatItReplicates() {
         assertThat(reasons("", "no-binlog")).containsExactly("db3:3306 has no binary log");
         assertThat(reasons("", "no-log-updates"))
-                .containsExactly("db3:3306 does not log what it replicates (log_replica_updates is off)");
+                .containsExactly("db3:3306 does not log replicated transactions (log_replica_updates is off)");
         assertThat(reasons("no-binlog", "")).isEmpty();
     }
 
@@ -49,7 +49,7 @@ class ReplicationCompatibilityTest {
     @Test
     void aReplicaThatLogsInASmallerFormatCannotFollow() {
         assertThat(reasons("format=STATEMENT", "format=ROW"))
-                .containsExactly("db2:3306 logs as STATEMENT and cannot take ROW events from db3:3306");
+                .containsExactly("db2:3306 has binlog_format STATEMENT and cannot apply ROW events from db3:3306");
         assertThat(reasons("format=STATEMENT no-log-updates", "format=ROW")).isEmpty();
         assertThat(reasons("format=ROW", "format=STATEMENT")).isEmpty();
     }
@@ -64,7 +64,7 @@ class ReplicationCompatibilityTest {
 
     @Test
     void aDelayedSourceFeedsOnlyReplicasThatAreAsDelayed() {
-        assertThat(reasons("", "delay=3600s")).containsExactly("db3:3306 is delayed on purpose by 3600 s");
+        assertThat(reasons("", "delay=3600s")).containsExactly("db3:3306 has a configured delay of 3600 s");
         assertThat(reasons("delay=3600s", "delay=3600s")).isEmpty();
         assertThat(reasons("", "delay=20s")).isEmpty();
     }

@@ -80,8 +80,8 @@ class CorrelationTest {
         replica.file("r.000001", marker(1), row(1));
         other.file("d.000002", row(2), marker(2), row(3));
         assertThat(correlated(false))
-                .contains("db3:3306 has no marker 'drop view `m`.`asc:0001`' in its binary logs, the last one of"
-                        + " db2:3306: it is behind, has purged it, or never had it");
+                .contains("the binary logs of db3:3306 lack 'drop view `m`.`asc:0001`', the last Pseudo-GTID entry"
+                        + " of db2:3306: it is behind, has purged it, or never had it");
     }
 
     @Test
@@ -105,14 +105,15 @@ class CorrelationTest {
         kinds = List.of(Kind.RELAY_LOG);
         replica.relayFile("relay.000005", marker(1), row(1), row(2)).executedUpTo("relay.000005", 30);
         other.file("d.000001", marker(1), row(1), row(2), row(3));
-        assertThat(correlated(false).orElseThrow()).contains("no event of db2:3306 begins at relay.000005:30");
+        assertThat(correlated(false).orElseThrow())
+                .contains("no event of db2:3306 begins at its executed position relay.000005:30");
     }
 
     @Test
     void withoutAnyMarkerItIsRefused() throws ServerException {
         replica.file("r.000001", row(1)).relayFile("relay.000001", row(1));
         other.file("d.000001", marker(1), row(1));
-        assertThat(correlated(false)).contains("there is no marker in its relay logs up to relay.000001:24");
+        assertThat(correlated(false)).contains("there is no Pseudo-GTID entry in its relay logs up to relay.000001:24");
     }
 
     @Test
@@ -130,8 +131,8 @@ class CorrelationTest {
         replica.file("r.000001", marker(1), row(1), row(2));
         other.file("d.000001", marker(1), row(1));
         assertThat(correlated(false))
-                .contains("db3:3306 has got less far than db2:3306, which has executed more: r.000001:34 Query"
-                        + " 'insert 2' of server 1; match db3:3306 below db2:3306 instead");
+                .contains("db3:3306 is behind db2:3306, which has executed more: r.000001:34 Query 'insert 2' of"
+                        + " server 1; match db3:3306 below db2:3306 instead");
     }
 
     @Test
@@ -139,8 +140,9 @@ class CorrelationTest {
         replica.file("r.000001", marker(1), row(1), row(2));
         other.file("d.000001", marker(1), row(1), row(3));
         assertThat(correlated(false))
-                .contains("the logs of db2:3306 and db3:3306 differ after 2 events that are alike: its r.000001:34"
-                        + " Query 'insert 2' of server 1, there d.000001:34 Query 'insert 3' of server 1");
+                .contains("the logs of db2:3306 and db3:3306 differ after 2 matching events: the replica has"
+                        + " r.000001:34 Query 'insert 2' of server 1, the target has d.000001:34 Query"
+                        + " 'insert 3' of server 1");
     }
 
     @Test

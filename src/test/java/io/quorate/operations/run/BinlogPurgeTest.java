@@ -38,7 +38,7 @@ class BinlogPurgeTest {
     @Test
     void namesTheFilesThatThereAre() throws ServerException {
         assertThat(purge("bin.000009", OptionalInt.empty()))
-                .contains("it has no binary log bin.000009 but bin.000001 to bin.000003");
+                .contains("it has no binary log bin.000009; it has bin.000001 to bin.000003");
     }
 
     @Test
@@ -47,7 +47,7 @@ class BinlogPurgeTest {
         assertThat(purge("bin.000003", OptionalInt.of(2)))
                 .get()
                 .asString()
-                .startsWith("it kept bin.000001 and what follows");
+                .startsWith("it kept bin.000001 and later files");
     }
 
     private static final class FakeLogs implements EmptyLogs {

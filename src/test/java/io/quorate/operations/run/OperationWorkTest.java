@@ -186,7 +186,7 @@ class OperationWorkTest {
         assertThat(report.errors())
                 .singleElement()
                 .asString()
-                .contains("the lock of db2:3306 was ended")
+                .contains("the lock on db2:3306 was released")
                 .contains("done before: stop replication")
                 .contains("not done: start replication");
         assertThat(servers.server("db2").source()).contains(key("db1"));
@@ -265,7 +265,7 @@ class OperationWorkTest {
         Operation other = new Relocate(key("db2"), key("db4"));
         assertThat(refusal(new OperationRequest(other, "ann", false, Optional.of(shown.planId()))))
                 .startsWith(
-                        "plan " + shown.planId() + " is to relocate db2:3306 below db3:3306, which is something else");
+                        "plan " + shown.planId() + " is for a different operation: relocate db2:3306 below db3:3306");
     }
 
     @Test
@@ -276,8 +276,8 @@ class OperationWorkTest {
                         run(new OperationRequest(relocation, "ann", true, Optional.empty())))
                 .preview();
         assertThat(shown.risks())
-                .containsExactly(
-                        "db2:3306 is in maintenance, by bob: disk check; until that is over this will be refused");
+                .containsExactly("db2:3306 is in maintenance, by bob: disk check; the operation is refused until"
+                        + " that has finished");
     }
 
     @Test
@@ -286,8 +286,7 @@ class OperationWorkTest {
                 key("db1"), "DeadMaster", "", List.of(), "db1:3306", "", "", true, false, List.of(), "");
         log.propose(new RecoveryChange.RegisterRecovery(
                 "u1", RecoveryKind.PRIMARY, failure, "node1", 1, 1, false, NOW, Duration.ofHours(1)));
-        assertThat(refusal(OperationRequest.of(relocation, "ann")))
-                .startsWith("the failure of db1:3306 is being recovered from");
+        assertThat(refusal(OperationRequest.of(relocation, "ann"))).startsWith("a recovery of db1:3306 is running");
     }
 
     @Test
@@ -339,7 +338,7 @@ class OperationWorkTest {
     void anIdIsGoodForOneOperationOnly() {
         run(underId(relocation));
         assertThat(refusal(underId(new Relocate(key("db4"), key("db3")))))
-                .startsWith("request id r1 was used already, to relocate db2:3306");
+                .startsWith("request id r1 was already used to relocate db2:3306");
         assertThat(moves("db4")).isZero();
     }
 
@@ -364,8 +363,8 @@ class OperationWorkTest {
         OperationReport.Refused refused = (OperationReport.Refused) run(underId(relocation));
         assertThat(refused.refusal().code()).isEqualTo(RefusalCode.OUTCOME_UNKNOWN);
         assertThat(refused.refusal().sentence())
-                .startsWith("node0 began it under request id r1 at ")
-                .contains("ask under a new id");
+                .startsWith("node0 started the operation under request id r1 at ")
+                .contains("retry with a new id");
         assertThat(servers.server("db2").calls()).isEmpty();
         assertThat(locked()).isEmpty();
     }

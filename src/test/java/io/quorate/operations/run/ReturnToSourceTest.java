@@ -65,8 +65,8 @@ class ReturnToSourceTest {
         assertThat(replica.isIoRunning()).isTrue();
         assertThat(report.isBackAsBefore()).isFalse();
         assertThat(report.stateLeft())
-                .contains("it has executed the log of db2:3306 from bin.000004:700 to bin.000004:950 by now")
-                .contains("stays there");
+                .contains("it has since applied the binary log of db2:3306 from bin.000004:700 to bin.000004:950")
+                .contains("not moved back");
     }
 
     private ServerStepsReport move() {

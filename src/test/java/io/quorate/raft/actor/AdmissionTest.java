@@ -102,12 +102,11 @@ class AdmissionTest {
         hello(OTHER);
         assertThat(admission.obstacle(NOW))
                 .hasValueSatisfying(
-                        why -> assertThat(why).endsWith("belongs to a group already, which must admit this one"));
+                        why -> assertThat(why).endsWith("already belongs to a Raft cluster, which must add this node"));
 
         hello(NEWCOMER, Optional.empty(), false, later);
         assertThat(admission.obstacle(later))
-                .hasValueSatisfying(
-                        why -> assertThat(why).contains(OTHER, "is not heard any more", "start this node again"));
+                .hasValueSatisfying(why -> assertThat(why).contains(OTHER, "is now unreachable", "restart this node"));
 
         hello(OTHER, Optional.empty(), false, later);
         assertThat(admission.obstacle(later)).isEmpty();

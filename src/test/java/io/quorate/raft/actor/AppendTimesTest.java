@@ -31,7 +31,7 @@ class AppendTimesTest {
 
     @Test
     void aSpellOfSlownessIsToldOnceWithTheTimeAndOnceWhenItIsOver() {
-        assertThat(append(730).orElseThrow().sentence()).contains("took 730 ms; from 500 ms on");
+        assertThat(append(730).orElseThrow().sentence()).contains("took 730 ms (threshold 500 ms)");
         assertThat(append(5)).isEmpty();
         assertThat(append(1900)).isEmpty();
         assertThat(times.speed())

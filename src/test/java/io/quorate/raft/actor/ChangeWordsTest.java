@@ -26,7 +26,8 @@ class ChangeWordsTest {
                 0,
                 new TreeMap<>(Map.of(RaftNodeSettings.ADDRESS, "10.0.0.4:10008")));
         assertThat(ChangeWords.of(new MembershipChange.AddLearner(learner)))
-                .isEqualTo("node n4 at 10.0.0.4:10008 is let in, and votes once it has caught up");
+                .isEqualTo("node n4 at 10.0.0.4:10008 is added as a learner, and becomes a voter once"
+                        + " it has caught up");
         assertThat(ChangeWords.of(new MembershipChange.Remove(NODE))).isEqualTo("node n4 is removed");
         assertThat(ChangeWords.of(new MembershipChange.Prefer(NODE, 7))).isEqualTo("node n4 is given priority 7");
     }

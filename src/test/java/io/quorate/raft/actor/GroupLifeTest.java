@@ -287,7 +287,7 @@ class GroupLifeTest {
             change(leader, new MembershipChange.Remove(removed.settings().node()));
             Nodes.until("it knows", () -> removed.removed().isPresent());
             assertThat(removed.removed().orElseThrow())
-                    .contains(address + ", is no longer a member of its group")
+                    .contains(address + ", was removed from the Raft cluster")
                     .contains("quorate raft add " + address);
             Nodes.until("it has no leader", () -> removed.tenure().leader().isEmpty());
             assertThatThrownBy(() -> Nodes.proposeOnce(removed, "lost"))

@@ -17,7 +17,7 @@ class RemovalTest {
         assertThat(removal.accept(AT_TEN, 7, true)).isTrue();
         assertThat(removal.accept(AT_TEN, 7, true)).isFalse();
         assertThat(removal.sentence(RaftNodeSettings.at("h", 1, List.of("h:1"))).orElseThrow())
-                .contains("h:1, is no longer a member", "leader n1, entry 10", "quorate raft add h:1");
+                .contains("h:1, was removed", "leader n1, entry 10", "quorate raft add h:1");
     }
 
     @Test

@@ -267,7 +267,7 @@ class ReplicaTest {
         replica.run(Replica.Tick.INSTANCE);
         Payload.Forward again = sentTo(THIRD, Payload.Forward.class).findFirst().orElseThrow();
 
-        Payload refusal = new Payload.Refused(again.request().text(), "this node does not lead");
+        Payload refusal = new Payload.Refused(again.request().text(), "this node is not the leader");
         replica.run(new Replica.Inbound(from(OTHER, refusal)));
         assertThat(answer).as("the former leader has no say in it").isNotDone();
         replica.run(new Replica.Inbound(from(THIRD, refusal)));

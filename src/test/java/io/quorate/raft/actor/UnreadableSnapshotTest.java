@@ -116,7 +116,7 @@ class UnreadableSnapshotTest {
 
             RaftNode<List<String>> node = nodes.start(address, keeping(2));
             assertThat(Nodes.get(node.failed()))
-                    .contains("which the log continues, cannot be read")
+                    .contains("on which the Raft log depends, cannot be read")
                     .contains("the other nodes rebuild it");
         }
     }

@@ -124,7 +124,7 @@ class FlowTest {
         group.elect();
         Output output = group.step("b", batch(1));
         assertThat(output.proposed())
-                .containsExactly(new Output.Proposed.Refused(0, "this node does not lead", Optional.of(id("a"))));
+                .containsExactly(new Output.Proposed.Refused(0, "this node is not the leader", Optional.of(id("a"))));
     }
 
     /** A hundred thousand in batches of 64; the bound is far from what it takes, so that a busy machine does not matter. */

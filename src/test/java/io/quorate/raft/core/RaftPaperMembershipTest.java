@@ -62,7 +62,7 @@ class RaftPaperMembershipTest {
     void aLearnerThatHasCaughtUpBecomesAVoter() {
         group.elect();
         change(new AddLearner(learner("d")));
-        assertThat(refusal(new Promote(id("d")))).contains("has not been heard");
+        assertThat(refusal(new Promote(id("d")))).contains("has not responded");
         group.start("d");
         group.run(Duration.ofMillis(300));
         assertThat(change(new Promote(id("d")))).isInstanceOf(ChangeAnswer.Done.class);
@@ -102,7 +102,7 @@ class RaftPaperMembershipTest {
         TinyNode next = group.leader().get();
         Output output = next.step(new Input.ChangeMembership(1, new Remove(id("a"))));
         assertThat(output.changes())
-                .containsExactly(new ChangeAnswer.NotYet(1, "this leader has not committed an entry of its own yet"));
+                .containsExactly(new ChangeAnswer.NotYet(1, "the leader has not committed an entry in its term yet"));
     }
 
     @Test
@@ -111,7 +111,7 @@ class RaftPaperMembershipTest {
         group.isolate("a");
         group.step("a", new Input.ChangeMembership(99, new AddLearner(learner("d"))));
         assertThat(change(new AddLearner(learner("e"))))
-                .isEqualTo(new ChangeAnswer.NotYet(1, "the change before is not committed yet"));
+                .isEqualTo(new ChangeAnswer.NotYet(1, "the previous membership change is not committed yet"));
     }
 
     /** The shell asks until its turn has come, and must not be told that it has not while the others are slow to agree. */
@@ -198,9 +198,9 @@ class RaftPaperMembershipTest {
         assertThat(refusal(new AddLearner(learner("b")))).contains("b is a member already");
         assertThat(refusal(new Remove(id("z")))).isEqualTo("z is not a member");
         assertThat(refusal(new Promote(id("b")))).isEqualTo("b is a voter already");
-        assertThat(refusal(new Replace(id("b"), life("b")))).isEqualTo("b is bound to that disk already");
-        assertThat(refusal(new Bind(id("b"), life("other")))).contains("bound to a disk already");
-        assertThat(refusal(new Replace(id("a"), life("other")))).contains("leads with the disk it has");
+        assertThat(refusal(new Replace(id("b"), life("b")))).isEqualTo("b already has that storage identity");
+        assertThat(refusal(new Bind(id("b"), life("other")))).contains("already has a storage identity");
+        assertThat(refusal(new Replace(id("a"), life("other")))).contains("storage identity cannot be replaced");
         TinyGroup one = TinyGroup.founded("a");
         one.elect();
         assertThat(one.step("a", new Input.ChangeMembership(1, new Remove(id("a"))))
@@ -214,9 +214,9 @@ class RaftPaperMembershipTest {
         group.node("c").crash();
         group.elect();
         assertThat(change(new Remove(id("b"))))
-                .isEqualTo(new ChangeAnswer.NotYet(1, "afterwards only [a] of 2 voters would be there"));
+                .isEqualTo(new ChangeAnswer.NotYet(1, "afterwards only [a] of 2 voters would be reachable"));
         group.run(Duration.ofSeconds(2));
-        assertThat(refusal(new Remove(id("b")))).contains("only [a] of 2 voters would be there");
+        assertThat(refusal(new Remove(id("b")))).contains("only [a] of 2 voters would be reachable");
     }
 
     @Test
@@ -224,7 +224,7 @@ class RaftPaperMembershipTest {
         group.elect();
         group.node("c").crash();
         group.run(Duration.ofSeconds(2));
-        assertThat(refusal(new Remove(id("b")))).contains("only [a] of 2 voters would be there");
+        assertThat(refusal(new Remove(id("b")))).contains("only [a] of 2 voters would be reachable");
         assertThat(change(new Remove(id("c")))).isInstanceOf(ChangeAnswer.Done.class);
     }
 

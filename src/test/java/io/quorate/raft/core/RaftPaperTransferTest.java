@@ -42,7 +42,7 @@ class RaftPaperTransferTest {
                 new Input.Propose(java.util.List.of(new Input.Proposal(1, Optional.empty(), TinyGroup.bytes("y"))), 0));
         assertThat(refused.proposed())
                 .containsExactly(
-                        new Output.Proposed.Refused(1, "leadership is being handed over to b", Optional.empty()));
+                        new Output.Proposed.Refused(1, "leadership is being transferred to b", Optional.empty()));
         group.heal();
         group.run(Duration.ofMillis(500));
         assertThat(group.state("b").role()).isEqualTo(Role.LEADER);
@@ -107,7 +107,7 @@ class RaftPaperTransferTest {
         assertThat(leader.answers(Output::transfers))
                 .containsExactly(new TransferAnswer.Refused(1, "z is not a member"));
         assertThat(group.node("b").answers(Output::transfers))
-                .containsExactly(new TransferAnswer.Failed(1, "this node does not lead"));
+                .containsExactly(new TransferAnswer.Failed(1, "this node is not the leader"));
     }
 
     @Test

@@ -26,22 +26,22 @@ class DeadPrimaryPlannerTest {
                 + db4 io-error gtid=1-905
                 """)).hasToString("""
                 db2:3306 is chosen: it is the most advanced replica that may be promoted
-                db4:3306 is not promoted: db2:3306 comes before it: it is the most advanced replica that may be promoted
+                db4:3306 is not promoted: db2:3306 ranks higher: it is the most advanced replica that may be promoted
                 db3:3306 is not promoted: it has received 5 transactions fewer than db2:3306
                 1. Promote db2:3306
                    db2:3306: stop replication
-                   db2:3306: forget its source
-                2. Let db2:3306 take writes
+                   db2:3306: reset replication
+                2. Make db2:3306 writable
                    db2:3306: make it writable
-                3. Let the others follow db2:3306
+                3. Repoint the other replicas to db2:3306
                    db3:3306: stop replication
                    db3:3306: replicate from db2:3306, by GTID
                    db3:3306: start replication
-                   db3:3306: see it replicate (at most 10 s)
+                   db3:3306: verify replication (at most 10 s)
                    db4:3306: stop replication
                    db4:3306: replicate from db2:3306, by GTID
                    db4:3306: start replication
-                   db4:3306: see it replicate (at most 10 s)
+                   db4:3306: verify replication (at most 10 s)
                 """);
     }
 
@@ -54,7 +54,7 @@ class DeadPrimaryPlannerTest {
                 """);
         assertThat(plan.successor()).isEqualTo(key("db2"));
         assertThat(plan.verdicts().get(0).describe())
-                .isEqualTo("db2:3306 is chosen: a preferred candidate where the primary was; it first gets 5"
+                .isEqualTo("db2:3306 is chosen: a preferred candidate in the primary's location; it first gets 5"
                         + " transactions from db3:3306");
         assertThat(plan.becoming().toString()).startsWith("""
                 1. Let db2:3306 catch up from db3:3306
@@ -162,7 +162,7 @@ class DeadPrimaryPlannerTest {
                 + db3 gtid=1-900
                 """);
         assertThat(plan.successor()).isEqualTo(key("db3"));
-        assertThat(reasonAgainst(plan, "db2")).isEqualTo("it is delayed on purpose by 3600 s");
+        assertThat(reasonAgainst(plan, "db2")).isEqualTo("it has a configured delay of 3600 s");
         assertThat(plan.lost()).isEmpty();
         assertThat(plan.following().servers()).containsExactly(key("db2"));
     }
@@ -175,8 +175,9 @@ class DeadPrimaryPlannerTest {
                 + db3 gtid=1-900
                 """;
         assertThat(plan(text).lossNotes())
-                .containsExactly("2 transactions that db2:3306 received cannot be had from it and stay there: "
-                        + "00000000-0000-0000-0000-000000000001:901-902");
+                .containsExactly(
+                        "2 transactions that db2:3306 received cannot be copied from it and will stay only there:"
+                                + " 00000000-0000-0000-0000-000000000001:901-902");
         Refusal strict = Plans.refusal(text, DEFAULT.with(Constraints.NONE.withRefusalOfKnownLoss(true)));
         assertThat(strict.reasons())
                 .containsExactly(plan(text).lossNotes().get(0) + " (FailMasterPromotionOnKnownLoss)");
@@ -240,13 +241,13 @@ class DeadPrimaryPlannerTest {
                 freeze -> freeze.plan() + "undone by\n" + freeze.thaw(),
                 refusal -> refusal.reasons().toString());
         assertThat(text).isEqualTo("""
-                1. Cut the replicas off and read how far each has got
+                1. Stop the replicas' I/O threads and read their positions
                    db2:3306: stop the I/O thread
-                   db2:3306: read how far it has got
+                   db2:3306: read replication position
                    db3:3306: stop the I/O thread
-                   db3:3306: read how far it has got
+                   db3:3306: read replication position
                 undone by
-                1. Let the replicas connect to their source again
+                1. Restart the replicas' I/O threads
                    db2:3306: start replication
                 """);
     }
@@ -262,7 +263,7 @@ class DeadPrimaryPlannerTest {
                 """);
         assertThat(plan.successor()).isEqualTo(key("db4"));
         assertThat(plan.following().servers()).containsExactly(key("db3"));
-        assertThat(plan.lost()).containsOnly(Map.entry(key("db2"), "it does not answer"));
+        assertThat(plan.lost()).containsOnly(Map.entry(key("db2"), "it is unreachable"));
     }
 
     @Test
@@ -273,7 +274,7 @@ class DeadPrimaryPlannerTest {
                 + db3 stopped gtid=1-300
                 """);
         assertThat(plan.following().toString()).isEqualTo("""
-                1. Let the others follow db2:3306
+                1. Repoint the other replicas to db2:3306
                    db3:3306: stop replication
                    db3:3306: replicate from db2:3306, by GTID
                 """);
@@ -325,7 +326,7 @@ class DeadPrimaryPlannerTest {
     void noAnswerFromAnyReplicaIsARefusal() {
         assertThat(Plans.refusal("db1 primary refused\n+ db2 refused\n+ db3 timeout", DEFAULT)
                         .reasons())
-                .containsExactly("no replica of db1:3306 answers");
+                .containsExactly("no replica of db1:3306 is reachable");
     }
 
     @Test
@@ -334,13 +335,13 @@ class DeadPrimaryPlannerTest {
         DeadPrimaryPlanner planner = new DeadPrimaryPlanner(DEFAULT);
         RecoveryPlan chosen = Plans.plan(planner.preview(Plans.failure(text, Optional.of("db2"))));
         assertThat(chosen.successor()).isEqualTo(key("db2"));
-        assertThat(chosen.verdicts().get(0).reasons()).first().isEqualTo("an operator asked for it");
+        assertThat(chosen.verdicts().get(0).reasons()).first().isEqualTo("an operator requested it");
         assertThat(Plans.refusal(planner.preview(Plans.failure(text, Optional.of("db4"))))
                         .reasons())
-                .contains("db4:3306 was asked for, but its promotion rule is must_not");
+                .contains("db4:3306 was requested, but its promotion rule is must_not");
         assertThat(Plans.refusal(planner.preview(Plans.failure(text, Optional.of("db9"))))
                         .reasons())
-                .contains("db9:3306 is not a replica that lost its source and answers");
+                .contains("db9:3306 is not a reachable replica of the failed server");
     }
 
     @Test
@@ -390,7 +391,7 @@ class DeadPrimaryPlannerTest {
         RecoveryPlan plan = plan("db1 primary refused\n+ db2 semi-sync-replica priority=1");
         assertThat(plan.becoming().toString()).endsWith("""
                            db2:3306: enable semi-sync as source
-                        2. Let db2:3306 take writes
+                        2. Make db2:3306 writable
                            db2:3306: make it writable
                         """);
     }

@@ -35,10 +35,10 @@ class FirstChoiceTest {
         assertThat(plan.following().servers()).hasSize(3);
         assertThat(plan.lossNotes())
                 .containsExactly(
-                        "20 transactions that i830:3306 received cannot be had from it and stay there: "
-                                + "00000000-0000-0000-0000-000000000001:811-830",
-                        "10 transactions that i820:3306 received cannot be had from it and stay there: "
-                                + "00000000-0000-0000-0000-000000000001:811-820");
+                        "20 transactions that i830:3306 received cannot be copied from it and will stay"
+                                + " only there: 00000000-0000-0000-0000-000000000001:811-830",
+                        "10 transactions that i820:3306 received cannot be copied from it and will stay"
+                                + " only there: 00000000-0000-0000-0000-000000000001:811-820");
     }
 
     @Test

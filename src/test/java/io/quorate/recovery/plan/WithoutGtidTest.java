@@ -32,18 +32,18 @@ class WithoutGtidTest {
         assertThat(plan.lost()).isEmpty();
         assertThat(plan).hasToString("""
                 db2:3306 is chosen: it is the most advanced replica that may be promoted
-                db3:3306 is not promoted: db2:3306 comes before it: it is the most advanced replica that may be promoted
+                db3:3306 is not promoted: db2:3306 ranks higher: it is the most advanced replica that may be promoted
                 1. Promote db2:3306
                    db2:3306: stop replication
-                   db2:3306: read where its binary log ends
-                   db2:3306: forget its source
-                2. Let db2:3306 take writes
+                   db2:3306: read binlog coordinates
+                   db2:3306: reset replication
+                2. Make db2:3306 writable
                    db2:3306: make it writable
-                3. Let the others follow db2:3306
+                3. Repoint the other replicas to db2:3306
                    db3:3306: stop replication
-                   db3:3306: replicate from db2:3306 from the end of db2:3306's binary log on
+                   db3:3306: replicate from db2:3306 starting at the end of db2:3306's binary log
                    db3:3306: start replication
-                   db3:3306: see it replicate (at most 10 s)
+                   db3:3306: verify replication (at most 10 s)
                 """);
     }
 
@@ -60,12 +60,12 @@ class WithoutGtidTest {
         assertThat(plan.verdicts())
                 .extracting(CandidateVerdict::describe)
                 .contains(
-                        "db2:3306 is not promoted: promoting it would leave 300 bytes of log behind",
-                        "db4:3306 is not promoted: promoting it would leave 1 file of log behind");
+                        "db2:3306 is not promoted: promoting it would leave 300 bytes of binary log behind",
+                        "db4:3306 is not promoted: promoting it would leave 1 file of binary log behind");
         assertThat(plan.lost()).containsOnlyKeys(key("db2"), key("db4"));
         assertThat(plan.lost().get(key("db2")))
-                .isEqualTo("it has got to log.000007:900 in the log of db1:3306, and without GTIDs or markers nothing"
-                        + " tells where that is in the log of db3:3306 (AutoPseudoGTID)");
+                .isEqualTo("it is at log.000007:900 in the binary log of db1:3306, which cannot be mapped to the"
+                        + " binary log of db3:3306 without GTIDs or Pseudo-GTID (AutoPseudoGTID)");
     }
 
     @Test
@@ -79,13 +79,13 @@ class WithoutGtidTest {
         assertThat(plan.successor()).isEqualTo(key("db3"));
         assertThat(plan.lost()).isEmpty();
         assertThat(plan.following()).hasToString("""
-                1. Let the others follow db3:3306
+                1. Repoint the other replicas to db3:3306
                    db2:3306: stop replication
-                   db2:3306: read how far it has got
-                   db2:3306: find where it has got to in the log of db3:3306 (at most 60 s)
-                   db2:3306: replicate from db3:3306 from where db2:3306 has got to in the log of db3:3306 on
+                   db2:3306: read replication position
+                   db2:3306: find its position in the binary log of db3:3306 (at most 60 s)
+                   db2:3306: replicate from db3:3306 starting at the position of db2:3306 in the binary log of db3:3306
                    db2:3306: start replication
-                   db2:3306: see it replicate (at most 10 s)
+                   db2:3306: verify replication (at most 10 s)
                 """);
     }
 
@@ -98,19 +98,19 @@ class WithoutGtidTest {
                 + db3 io-error read=log.000007:1200
                 """, MARKED);
         assertThat(plan.successor()).isEqualTo(key("db2"));
-        assertThat(plan.verdicts().get(0).reasons()).contains("it first gets 300 bytes of log from db3:3306");
+        assertThat(plan.verdicts().get(0).reasons()).contains("it first gets 300 bytes of binary log from db3:3306");
         assertThat(plan.becoming().toString()).startsWith("""
-                1. Read where the log of db3:3306 ends
-                   db3:3306: read where its binary log ends
+                1. Read the binlog coordinates of db3:3306
+                   db3:3306: read binlog coordinates
                 2. Let db2:3306 catch up from db3:3306
                    db2:3306: stop replication
-                   db2:3306: read how far it has got
-                   db2:3306: find where it has got to in the log of db3:3306 (at most 60 s)
-                   db2:3306: replicate from db3:3306 from where db2:3306 has got to in the log of db3:3306 on
+                   db2:3306: read replication position
+                   db2:3306: find its position in the binary log of db3:3306 (at most 60 s)
+                   db2:3306: replicate from db3:3306 starting at the position of db2:3306 in the binary log of db3:3306
                    db2:3306: replicate up to the end of db3:3306's binary log (at most 600 s)
                 3. Promote db2:3306
                 """);
-        assertThat(plan.following().toString()).contains("from the end of db2:3306's binary log on");
+        assertThat(plan.following().toString()).contains("starting at the end of db2:3306's binary log");
     }
 
     @Test
@@ -124,11 +124,11 @@ class WithoutGtidTest {
         assertThat(Plans.plan(text, UNMARKED).following().toString()).contains("""
                            db3:3306: wait until its relay logs are applied (at most 600 s)
                            db3:3306: stop replication
-                           db3:3306: replicate from db2:3306 from the end of db2:3306's binary log on
+                           db3:3306: replicate from db2:3306 starting at the end of db2:3306's binary log
                         """);
         assertThat(Plans.plan(text, MARKED).following().toString())
                 .doesNotContain("wait until")
-                .contains("find where it has got to");
+                .contains("find its position");
     }
 
     @Test
@@ -142,13 +142,13 @@ class WithoutGtidTest {
         RecoveryPlan plan = Plans.plan(text, UNMARKED);
         assertThat(plan.successor()).isEqualTo(key("db2"));
         assertThat(plan.lossNotes())
-                .containsExactly("300 bytes of log that db3:3306 received cannot be had from it and stay there: "
-                        + "from log.000007:900 to log.000007:1200 in the log of db1:3306");
+                .containsExactly("300 bytes of binary log that db3:3306 received cannot be copied from it and will stay"
+                        + " only there: from log.000007:900 to log.000007:1200 in the binary log of db1:3306");
         assertThat(plan.lost())
                 .containsOnly(Map.entry(
                         key("db3"),
-                        "it has 300 bytes of log that db2:3306 cannot get: from log.000007:900 to log.000007:1200 in the"
-                                + " log of db1:3306"));
+                        "it has 300 bytes of binary log that db2:3306 cannot get: from log.000007:900 to"
+                                + " log.000007:1200 in the binary log of db1:3306"));
         RecoveryPolicy strict = UNMARKED.with(RecoveryPolicy.Constraints.NONE.withRefusalOfKnownLoss(true));
         assertThat(Plans.refusal(text, strict).reasons())
                 .containsExactly(plan.lossNotes().get(0) + " (FailMasterPromotionOnKnownLoss)");
@@ -165,9 +165,9 @@ class WithoutGtidTest {
                 """, MARKED);
         assertThat(plan.successor()).isEqualTo(key("db3"));
         assertThat(plan.verdicts().get(1).describe())
-                .isEqualTo("db4:3306 is not promoted: it read the log of db2:3306, so that nothing tells whether it has"
-                        + " what others have");
-        assertThat(plan.following().toString()).contains("db4:3306: find where it has got to in the log of db3:3306");
+                .isEqualTo("db4:3306 is not promoted: it read the binary log of db2:3306, so its position cannot be"
+                        + " compared with those of the other replicas");
+        assertThat(plan.following().toString()).contains("db4:3306: find its position in the binary log of db3:3306");
     }
 
     @Test
@@ -182,12 +182,12 @@ class WithoutGtidTest {
         assertThat(plan.becoming().toString()).startsWith("""
                 1. Let db2:3306 catch up from relay:3306
                    db2:3306: stop replication
-                   db2:3306: read how far it has got
-                   db2:3306: replicate from relay:3306 from where db2:3306 has got to on
+                   db2:3306: read replication position
+                   db2:3306: replicate from relay:3306 starting at the executed position of db2:3306
                    db2:3306: replicate up to log.000007:1200 (at most 600 s)
                 """);
         assertThat(plan.lost())
-                .containsOnly(Map.entry(key("relay"), "it is a binlog server, and holds the log of db1:3306"));
+                .containsOnly(Map.entry(key("relay"), "it is a binlog server that holds the binary log of db1:3306"));
     }
 
     @Test
@@ -216,7 +216,7 @@ class WithoutGtidTest {
         RecoveryPlan closed = Plans.plan(
                 planner.preview(Plans.failure(text.formatted("read-only")).ofCoPrimary(UNMARKED, List.of())));
         assertThat(closed.successor()).isEqualTo(key("db2"));
-        assertThat(closed.following().toString()).contains("from the end of db2:3306's binary log on");
+        assertThat(closed.following().toString()).contains("starting at the end of db2:3306's binary log");
         RecoveryPlan open = Plans.plan(
                 planner.preview(Plans.failure(text.formatted("writable")).ofCoPrimary(UNMARKED, List.of())));
         assertThat(open.successor()).isEqualTo(key("db2"));
@@ -239,13 +239,13 @@ class WithoutGtidTest {
                 """));
         assertThat(preparation.foldPreparation(freeze -> freeze.plan().toString(), Refusal::toString))
                 .isEqualTo("""
-                1. Cut the replicas off and read how far each has got
+                1. Stop the replicas' I/O threads and read their positions
                    db2:3306: stop the I/O thread
                    db2:3306: wait until its relay logs are applied (at most 10 s)
-                   db2:3306: read how far it has got
+                   db2:3306: read replication position
                    db3:3306: stop the I/O thread
                    db3:3306: wait until its relay logs are applied (at most 1 s)
-                   db3:3306: read how far it has got
+                   db3:3306: read replication position
                 """);
     }
 

@@ -135,7 +135,7 @@ class AdjustingTest {
                 .isInstanceOfSatisfying(
                         Ended.NotAttempted.class,
                         refused -> assertThat(refused.reason())
-                                .startsWith("db1:3306 waits for 2 acknowledgements and has 1 replica to give any"));
+                                .startsWith("db1:3306 waits for 2 acknowledgements and has 1 replica with semi-sync"));
         assertThat(incident.log.kinds()).containsExactly("RegisterDetection");
     }
 

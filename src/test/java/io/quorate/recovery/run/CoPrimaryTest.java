@@ -82,7 +82,8 @@ class CoPrimaryTest {
                 """, true);
         RecoveryRecord.Result result = result(incident.recover());
         assertThat(result.successor()).isEmpty();
-        assertThat(result.errors()).anyMatch(e -> e.contains("db2:3306 is not a replica that lost its source"));
+        assertThat(result.errors())
+                .anyMatch(e -> e.contains("db2:3306 is not a reachable replica of the failed server"));
         assertThat(incident.servers.server("db3").isWritable()).isFalse();
     }
 
@@ -140,7 +141,7 @@ class CoPrimaryTest {
         Incident incident = incident(DRAWING.replace("read-only", "writable"), false);
         RecoveryRecord.Result result = result(incident.recover(incident.forced(Optional.of("db3"))));
         assertThat(result.successor()).isEmpty();
-        assertThat(result.errors()).anyMatch(e -> e.startsWith("db2:3306, the other co-primary, takes writes"));
+        assertThat(result.errors()).anyMatch(e -> e.startsWith("db2:3306, the other co-primary, is writable"));
         assertThat(incident.servers.server("db3").isWritable()).isFalse();
         assertThat(incident.servers.server("db2").isWritable()).isTrue();
     }

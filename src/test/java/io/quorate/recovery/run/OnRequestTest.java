@@ -138,7 +138,7 @@ class OnRequestTest {
         Request other = Request.of("r1", "recover db9:3306", "/api/recover/db9/3306?");
         CompletableFuture<String> work = new CompletableFuture<>();
         ask(first, REQUEST, work);
-        String refusal = "refused: request id r1 was used already, to recover db1:3306; take a new id for each request";
+        String refusal = "refused: request id r1 was already used to recover db1:3306; use a new id for each request";
         assertThat(now(ask(first, other, work))).isEqualTo(refusal);
         assertThat(now(ask(second, other, work))).isEqualTo(refusal);
     }

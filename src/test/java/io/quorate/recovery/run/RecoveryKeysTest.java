@@ -71,7 +71,7 @@ class RecoveryKeysTest {
                 .hasSize(2)
                 .first()
                 .asString()
-                .startsWith("nobody can write before this is over: ");
+                .startsWith("writes are unavailable until this step finishes: ");
     }
 
     @Test
@@ -177,7 +177,7 @@ class RecoveryKeysTest {
         assertThat(result(incident.recover()).lostReplicas()).isEmpty();
         List<String> steps = incident.steps();
         int late = index(steps, "db3:3306: replicate from db2:3306");
-        assertThat(index(steps, "db4:3306: see it replicate")).isLessThan(late);
+        assertThat(index(steps, "db4:3306: verify replication")).isLessThan(late);
     }
 
     @Test

@@ -78,7 +78,7 @@ class RecoverySimulationTest {
             if (!lost.contains(member.key()) && !hasFaults) {
                 assertThat(replica.source()).as(story).contains(successor);
             }
-            boolean isLossTold = ended.result().errors().stream().anyMatch(e -> e.contains("stay there"));
+            boolean isLossTold = ended.result().errors().stream().anyMatch(e -> e.contains("stay only there"));
             assertThat(isLossTold && story.contains(EVERYONE_CAN_GIVE))
                     .as(story)
                     .isFalse();

@@ -173,7 +173,7 @@ class RelocationTest {
         assertThat(result.isSuccessful()).isFalse();
         assertThat(result.errors())
                 .contains("no replica of db2:3306 can be moved")
-                .anyMatch(e -> e.contains("neither the source of db2:3306 answers"));
+                .anyMatch(e -> e.contains("the source of db2:3306 is unreachable"));
         assertThat(alone.servers.server("db4").calls()).doesNotContain("stop BOTH");
         assertThat(alone.points).doesNotContain(HookPoint.PRE_FAILOVER);
     }
@@ -204,8 +204,8 @@ class RelocationTest {
             cut.meanwhile.put(
                     HookPoint.PRE_FAILOVER,
                     () -> cut.servers.server("db5").before(call, () -> {
-                        recovery.join().tell(new Recovery.Cancel("db1:3306 has failed, and comes first"));
-                        cut.log.awaitStep(Incident.UID, "cancelled: db1:3306 has failed, and comes first");
+                        recovery.join().tell(new Recovery.Cancel("the failure of db1:3306 takes priority"));
+                        cut.log.awaitStep(Incident.UID, "cancelled: the failure of db1:3306 takes priority");
                     }));
             recovery.complete(cut.start(cut.automatic()));
             assertThat(result(cut.await()).isSuccessful()).isFalse();

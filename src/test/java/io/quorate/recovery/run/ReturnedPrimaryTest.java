@@ -86,7 +86,7 @@ class ReturnedPrimaryTest {
         assertThat(result(stopped.recover()).errors())
                 .singleElement()
                 .asString()
-                .contains("db1:3306 answers again");
+                .contains("db1:3306 is reachable again");
     }
 
     @Test
@@ -134,8 +134,8 @@ class ReturnedPrimaryTest {
         assertThat(result.errors())
                 .singleElement()
                 .asString()
-                .isEqualTo("the primary came back while its replicas were cut off: db1:3306 answers again; they are let"
-                        + " go again, and nobody is promoted");
+                .isEqualTo("the primary came back while the replicas' I/O threads were stopped: db1:3306 is"
+                        + " reachable again; restarting them; no replica is promoted");
         for (String replica : List.of("db2", "db3", "db4")) {
             assertThat(incident.servers.server(replica).isReplicating()).isTrue();
             assertThat(incident.servers.server(replica).source()).contains(Topologies.key("db1"));
@@ -152,7 +152,7 @@ class ReturnedPrimaryTest {
         assertThat(result(incident.recover()).successor()).contains(Topologies.key("db2"));
         assertThat(order).containsExactly("old closed", "new opened");
         assertThat(incident.servers.writableAndUp()).isEqualTo(1);
-        assertThat(incident.steps()).contains("the primary came back too late: db1:3306 answers again");
+        assertThat(incident.steps()).contains("the primary came back too late: db1:3306 is reachable again");
     }
 
     @Test
@@ -166,7 +166,7 @@ class ReturnedPrimaryTest {
                 .last()
                 .asString()
                 .startsWith("db1:3306: make it super-read-only: failed")
-                .endsWith("db2:3306, which has forgotten its source, is not made writable; look at both");
+                .contains("db2:3306 stays read-only with replication reset");
     }
 
     private void assertNothingWasTouched() {

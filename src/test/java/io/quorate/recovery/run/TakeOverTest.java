@@ -102,7 +102,7 @@ class TakeOverTest {
         assertThat(closed.isRunning()).isFalse();
         assertThat(closed.result().orElseThrow().isSuccessful()).isFalse();
         assertThat(closed.acknowledgement()).isPresent();
-        assertThat(incident.log.steps("uid-2")).first().asString().contains("in place of uid-1, broken off on n1");
+        assertThat(incident.log.steps("uid-2")).first().asString().contains("interrupted on n1");
     }
 
     @Test
@@ -125,8 +125,8 @@ class TakeOverTest {
         RecoveryRecord.Result result = Incident.result(takeOver());
         assertThat(result.isSuccessful()).isFalse();
         assertThat(result.errors())
-                .containsExactly("db2:3306 was promoted before that node died, and does not answer any more:"
-                        + " acknowledge this recovery, and it is replaced like any other primary");
+                .containsExactly("db2:3306 was promoted before the previous leader failed, and is now unreachable:"
+                        + " acknowledge this recovery to allow another failover");
         assertThat(incident.servers.writableAndUp()).isZero();
         RecoveryRecord record =
                 incident.log.state().recoveries().recovery("uid-2").orElseThrow();
@@ -179,7 +179,7 @@ class TakeOverTest {
         assertThat(incident.told.get(HookPoint.POST_FAILOVER)).asString().contains("db2", Incident.UID);
         assertThat(incident.record().owesHooks()).isFalse();
         assertThat(OwedHooks.ofEarlierEpochs(incident.log)).isEmpty();
-        assertThat(incident.steps()).anyMatch(step -> step.contains("some perhaps for the second time"));
+        assertThat(incident.steps()).anyMatch(step -> step.contains("some may run twice"));
     }
 
     @Test

@@ -60,7 +60,7 @@ class UnwritablePrimaryTest {
         primary.failOn("turnAway", ProbeFailure.Kind.SERVER_ERROR);
         RecoveryRecord.Result result = result(incident.recover());
         assertThat(result.successor()).isEmpty();
-        assertThat(result.errors()).anyMatch(error -> error.contains("so nobody is promoted"));
+        assertThat(result.errors()).anyMatch(error -> error.contains("no replica is promoted"));
         assertThat(primary.isWritable()).isTrue();
         assertThat(incident.servers.server("db2").isWritable()).isFalse();
         assertThat(incident.servers.server("db2").isReplicating()).isTrue();

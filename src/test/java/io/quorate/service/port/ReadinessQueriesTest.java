@@ -106,7 +106,7 @@ class ReadinessQueriesTest {
         assertThat(fleet.path("clusters").findValuesAsText("cluster"))
                 .containsExactlyInAnyOrder("db1:3306", "pay1:3306");
         assertThat(fleet.path("idleEntries").findValuesAsText("sentence"))
-                .containsExactly("RecoverMasterClusterFilters: \"alias=shpo\" finds no cluster that is known");
+                .containsExactly("RecoverMasterClusterFilters: \"alias=shpo\" matches no known cluster");
     }
 
     @Test
@@ -115,7 +115,7 @@ class ReadinessQueriesTest {
         setNeverPromote("db2");
         assertThat(idleEntries()).hasSize(1);
         setNeverPromote("old-db");
-        assertThat(idleEntries()).contains("neverPromote of shop: \"old-db\" finds no host that is known");
+        assertThat(idleEntries()).contains("neverPromote of shop: \"old-db\" matches no known host");
     }
 
     private void setNeverPromote(String expression) {
@@ -149,8 +149,8 @@ class ReadinessQueriesTest {
     void saysThatNobodyCanWrite(String state) {
         node.readModel.publish(Topologies.parse("db7 primary read-only" + state + "\n+ db8", TestNode.NOW));
         assertThat(remarks("db7:3306"))
-                .containsExactly("nobody can write: the primary db7:3306 is read-only; open it:"
-                        + " quorate-client set-writeable db7:3306");
+                .containsExactly("writes are unavailable: the primary db7:3306 is read-only; run: quorate-client"
+                        + " set-writeable db7:3306");
         node.readModel.publish(Topologies.parse("db7 primary writable" + state + "\n+ db8", TestNode.NOW));
         assertThat(remarks("db7:3306")).isEmpty();
     }
@@ -161,9 +161,8 @@ class ReadinessQueriesTest {
         node.readModel.publish(Topologies.parse("db8 primary writable gtid=1-900\n+ db9", TestNode.NOW));
         node.readModel.publish(Topologies.parse("db7 primary refused", TestNode.NOW));
         assertThat(remarks("db7:3306"))
-                .containsExactly(
-                        "db7:3306 was replaced by db8:3306; once it answers again, let it replicate from there:"
-                                + " quorate-client rejoin db7:3306");
+                .containsExactly("db7:3306 was replaced by db8:3306; once it is reachable again, make it a"
+                        + " replica: quorate-client rejoin db7:3306");
         assertThat(remarks("db8:3306")).isEmpty();
         node.readModel.publish(Topologies.parse("db7 primary read-only gtid=1-905", TestNode.NOW));
         assertThat(remarks("db7:3306"))
@@ -179,8 +178,8 @@ class ReadinessQueriesTest {
         node.readModel.publish(
                 Topologies.parse("db8 writable co-primary=db7\n+ db7 refused writable\n+ db9", TestNode.NOW));
         assertThat(remarks("db8:3306"))
-                .containsExactly("db7:3306 was replaced by db8:3306; start it, and it replicates from there by itself,"
-                        + " read-only");
+                .containsExactly("db7:3306 was replaced by db8:3306; once started, it rejoins automatically as a"
+                        + " read-only replica");
     }
 
     /** Nothing is left below it, so that it is no failure; but somebody asks since it is dead. */
@@ -189,17 +188,17 @@ class ReadinessQueriesTest {
         node.readModel.publish(Topologies.parse(
                 "db7 refused writable group=g group-role=PRIMARY\n+ db8 group=g\n+ db9 group=g", TestNode.NOW));
         assertThat(remarks("db7:3306"))
-                .containsExactly("db7:3306 does not answer; its replication group elects another primary by itself, if"
-                        + " most of it is left");
+                .containsExactly("db7:3306 is unreachable; Group Replication elects a new primary if a majority of"
+                        + " members remains");
         node.readModel.publish(Topologies.parse(
                 "db7 writable group=g group-role=PRIMARY\n+ db8 refused group=g\n+ db9 group=g", TestNode.NOW));
         assertThat(remarks("db7:3306"))
-                .containsExactly(
-                        "db8:3306 does not answer; its replication group goes on without it, if most of it is left");
+                .containsExactly("db8:3306 is unreachable; its replication group continues if a majority of"
+                        + " members remains");
         node.readModel.publish(Topologies.parse("db7 writable\n+ db8 refused\n+ db9 refused", TestNode.NOW));
         assertThat(node.get("/api/begin-downtime/db9/3306/me/broken/1h").status())
                 .isEqualTo(200);
-        assertThat(remarks("db7:3306")).containsExactly("db8:3306 does not answer; nothing has to be repaired");
+        assertThat(remarks("db7:3306")).containsExactly("db8:3306 is unreachable; no recovery is needed");
     }
 
     /** rejoin refuses servers that replicate. */
@@ -212,10 +211,10 @@ class ReadinessQueriesTest {
         node.readModel.publish(Topologies.parse("db8 read-only co-primary=db7\n+ db7 read-only", TestNode.NOW));
         assertThat(remarks("db8:3306"))
                 .containsExactlyInAnyOrder(
-                        "db7:3306 was replaced by db9:3306; let it replicate from there: quorate-client relocate db7:3306"
-                                + " db9:3306",
-                        "db8:3306 was replaced by db9:3306; let it replicate from there: quorate-client relocate db8:3306"
-                                + " db9:3306");
+                        "db7:3306 was replaced by db9:3306; make it a replica: quorate-client relocate"
+                                + " db7:3306 db9:3306",
+                        "db8:3306 was replaced by db9:3306; make it a replica: quorate-client relocate"
+                                + " db8:3306 db9:3306");
     }
 
     private List<String> remarks(String cluster) {

@@ -52,8 +52,8 @@ public record DisableGtid(InstanceKey key) implements Operation {
         return replica.channel().executedCoordinates().isEmpty()
                 ? Optional.of(new Refusal(
                         RefusalCode.WRONG_STATE,
-                        key + " does not know where in the log of " + replica.source() + " it has got to",
-                        "let it execute something from there first"))
+                        "the position of " + key + " in the binary log of " + replica.source() + " is unknown",
+                        "wait until it has applied a transaction from that source"))
                 : Optional.empty();
     }
 

@@ -91,7 +91,7 @@ public record EnableGtid(InstanceKey key) implements Operation {
         }
         return Optional.of(Refusal.of(
                 RefusalCode.PURGED,
-                source.key() + " has purged what " + key + " does not count as executed: "
+                source.key() + " has purged transactions that " + key + " has not executed: "
                         + gone.get().subtract(own.get()).toLine()));
     }
 

@@ -47,7 +47,7 @@ public record Errant(Instance instance, OracleGtidSet errant) {
                 instance.key()
                         + (instance.version().isMariaDb()
                                 ? " is a MariaDB server; errant transactions are located and repaired on MySQL alone"
-                                : " keeps no GTIDs (gtid_mode is '"
+                                : " does not use GTIDs (gtid_mode is '"
                                         + instance.gtid().mode() + "')"));
     }
 
@@ -56,7 +56,7 @@ public record Errant(Instance instance, OracleGtidSet errant) {
         if (above.isEmpty()) {
             return Checked.refused(
                     RefusalCode.NOT_A_REPLICA,
-                    instance.key() + " has no source that could tell which of its transactions are errant");
+                    instance.key() + " has no source to compare with for errant transactions");
         }
         return situation.live(above.get()).then(source -> of(situation.topology(), instance, source));
     }
@@ -76,8 +76,8 @@ public record Errant(Instance instance, OracleGtidSet errant) {
         if (errant.isEmpty()) {
             return Checked.refused(
                     RefusalCode.NO_GTID,
-                    "Whether " + instance.key() + " has errant transactions cannot be told: it or " + source.key()
-                            + " does not say what it has executed");
+                    "Cannot check " + instance.key() + " for errant transactions: its executed GTID set or that of "
+                            + source.key() + " is unknown");
         }
         return errant.get().isEmpty()
                 ? Checked.refused(

@@ -39,7 +39,7 @@ public record ForgetErrant(InstanceKey key) implements Operation {
 
     @Override
     public String describe() {
-        return "make " + key + " forget its errant transactions";
+        return "reset the errant GTIDs of " + key;
     }
 
     @Override
@@ -89,7 +89,7 @@ public record ForgetErrant(InstanceKey key) implements Operation {
         return instance.group().isPresent()
                 ? Optional.of(Refusal.of(
                         RefusalCode.GROUP_MEMBER,
-                        key + " is a member of a replication group, which must not forget its history"))
+                        key + " is a member of a replication group, so its GTID history must not be reset"))
                 : Optional.empty();
     }
 
@@ -123,14 +123,12 @@ public record ForgetErrant(InstanceKey key) implements Operation {
         running.ifPresent(threads -> steps.add(replica.stop()));
         steps.add(new Step.Perform(key, new ServerAction.ForgetErrant(errant.errant())));
         steps.addAll(replica.restart());
-        Planned.Ready ready =
-                OnOneServer.ready("Make " + key + " forget its errant transactions", key, steps, List.of());
+        Planned.Ready ready = OnOneServer.ready("Reset the errant GTIDs of " + key, key, steps, List.of());
         return new Planned.Ready(
                 ready.plan(),
                 ready.prediction()
                         .risking(List.of(
                                 "All binary logs of " + key + " are deleted",
-                                "What " + errant.errant().toLine() + " changed stays on " + key
-                                        + " and nowhere else")));
+                                "The changes made by " + errant.errant().toLine() + " remain only on " + key)));
     }
 }

@@ -87,13 +87,13 @@ public record InjectErrant(InstanceKey key, int limit) implements Operation {
 
         Optional<Refusal> objection() {
             if (primary.isReadOnly()) {
-                return Optional.of(
-                        Refusal.of(RefusalCode.WRONG_STATE, primary.key() + ", the head of the cluster, is read-only"));
+                return Optional.of(Refusal.of(
+                        RefusalCode.WRONG_STATE, primary.key() + ", the primary of the cluster, is read-only"));
             }
             if (!primary.gtid().mode().equals("ON") && !primary.gtid().mode().equals("ON_PERMISSIVE")) {
                 return Optional.of(Refusal.of(
                         RefusalCode.NO_GTID,
-                        primary.key() + " takes no GTIDs: its gtid_mode is '"
+                        primary.key() + " does not accept GTIDs: its gtid_mode is '"
                                 + primary.gtid().mode() + "'"));
             }
             boolean hasTags = errant.errant().sources().stream().anyMatch(s -> s.isTagged());
@@ -118,8 +118,8 @@ public record InjectErrant(InstanceKey key, int limit) implements Operation {
             return new Planned.Ready(
                     ready.plan(),
                     ready.prediction()
-                            .risking(List.of("What the errant transactions changed stays on " + errant.key()
-                                    + " and nowhere else")));
+                            .risking(List.of(
+                                    "The changes made by the errant transactions remain only on " + errant.key())));
         }
     }
 }

@@ -31,7 +31,7 @@ public record RestoreHistory(InstanceKey key, OracleGtidSet kept) implements Ope
 
     @Override
     public String describe() {
-        return "make " + key + " count " + kept.toLine() + " as executed";
+        return "set gtid_purged on " + key + " to " + kept.toLine();
     }
 
     @Override
@@ -47,13 +47,13 @@ public record RestoreHistory(InstanceKey key, OracleGtidSet kept) implements Ope
     private Optional<Refusal> hasHistory(Instance instance) {
         String executed = instance.gtid().executed().map(set -> set.toLine()).orElse("");
         if (!instance.gtid().supportsOracleGtid()) {
-            return Optional.of(Refusal.of(RefusalCode.NO_GTID, key + " keeps no Oracle GTIDs"));
+            return Optional.of(Refusal.of(RefusalCode.NO_GTID, key + " does not use MySQL GTIDs"));
         }
         return executed.isEmpty()
                 ? Optional.empty()
                 : Optional.of(Refusal.of(
                         RefusalCode.WRONG_STATE,
-                        key + " has a history, which will not be replaced: it has executed " + executed));
+                        key + " already has a GTID history, which will not be replaced: it has executed " + executed));
     }
 
     private Planned restore(Instance instance) {
@@ -61,6 +61,6 @@ public record RestoreHistory(InstanceKey key, OracleGtidSet kept) implements Ope
         steps.add(new Step.Perform(key, new ServerAction.SetPurged(kept)));
         instance.channel()
                 .ifPresent(channel -> steps.add(new Step.StartReplication(key, channel.name(), Threads.BOTH)));
-        return OnOneServer.ready("Give " + key + " its history back", key, steps, List.of());
+        return OnOneServer.ready("Restore the GTID history of " + key, key, steps, List.of());
     }
 }

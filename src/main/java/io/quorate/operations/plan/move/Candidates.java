@@ -24,7 +24,7 @@ public record Candidates(List<InstanceKey> ranked, Optional<Instance> best, Sort
         situation.replicasOf(source).stream()
                 .filter(replica ->
                         !replica.isLastCheckValid() || replica.instance().isEmpty())
-                .forEach(replica -> silent.put(replica.key(), "it does not answer"));
+                .forEach(replica -> silent.put(replica.key(), "it is unreachable"));
         return new Candidates(ranking.order(), ranking.best(), silent);
     }
 }

@@ -63,7 +63,7 @@ public record Detach(InstanceKey replica) implements Operation {
                         new Strand(replica, IfItFails.ABORT, steps, r.restart()))),
                 Prediction.SAME
                         .cutting(replica)
-                        .risking(List.of(replica + " gets nothing more from " + r.source()
-                                + " until it is reattached; its I/O thread gives up trying after a while")));
+                        .risking(List.of(replica + " receives nothing from " + r.source()
+                                + " until it is reattached; its I/O thread eventually stops retrying")));
     }
 }

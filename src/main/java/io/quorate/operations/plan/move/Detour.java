@@ -83,7 +83,7 @@ record Detour(InstanceKey replica, InstanceKey via, InstanceKey below) {
                         .map(d -> new Repoint.Pair(r, d)))
                 .plan(pair -> new Planned.Ready(
                         Plan.of(Stage.of(
-                                "Go on from " + below + ", which hands on the log of " + via,
+                                "Continue from " + below + ", which relays the binary log of " + via,
                                 Repoint.strand(pair, next, IfItFails.ABORT))),
                         Prediction.of(replica, below)));
     }

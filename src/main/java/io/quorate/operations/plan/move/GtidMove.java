@@ -58,7 +58,7 @@ record GtidMove(Replica replica, Instance source) {
                 source.version().isMariaDb()
                         ? Optional.empty()
                         : Optional.of(Refusal.of(
-                                RefusalCode.NO_GTID, source.key() + " is no MariaDB and has no GTIDs of its kind"));
+                                RefusalCode.NO_GTID, source.key() + " is not MariaDB and has no MariaDB GTIDs"));
         };
     }
 
@@ -106,14 +106,14 @@ record GtidMove(Replica replica, Instance source) {
         risks.addAll(Risks.ofStanding(replica));
         risks.addAll(Risks.ofVersions(replica.instance(), source));
         if (replica.instance().gtid().hasErrant()) {
-            risks.add(replica.key() + " has transactions that its source never had: "
+            risks.add(replica.key() + " has errant transactions: "
                     + replica.instance().gtid().errant().orElseThrow().toLine());
         }
         risks.addAll(Risks.ofSpreading(replica.instance(), source));
         boolean lags = source.isReplica()
                 && source.lag().fold(lag -> lag.compareTo(policy.thresholds().maintenanceLag()) > 0, () -> true);
         if (lags) {
-            risks.add(source.key() + " lags, or does not replicate: " + replica.key() + " will be as late");
+            risks.add(source.key() + " is lagging or not replicating: " + replica.key() + " will lag too");
         }
         return risks;
     }

@@ -77,7 +77,9 @@ public record MakeCoPrimary(InstanceKey replica) implements Operation {
         return r.instance().isReadOnly()
                 ? Optional.empty()
                 : Optional.of(new Refusal(
-                        RefusalCode.WRONG_STATE, replica + " takes writes", "set-read-only it first: one of two may"));
+                        RefusalCode.WRONG_STATE,
+                        replica + " is writable",
+                        "run set-read-only on it first: only one co-primary may be writable"));
     }
 
     /** One that never was a replica needs the account of the other one, which MariaDB does not tell by itself. */
@@ -88,8 +90,8 @@ public record MakeCoPrimary(InstanceKey replica) implements Operation {
                 ? Optional.empty()
                 : Optional.of(new Refusal(
                         RefusalCode.WRONG_STATE,
-                        "the account with which " + pair.primary().key() + " is to replicate is not known: " + replica
-                                + " does not tell its own",
+                        "the replication account for " + pair.primary().key() + " is unknown: it cannot be read from "
+                                + replica,
                         "set ReplicationCredentialsQuery"));
     }
 
@@ -111,7 +113,7 @@ public record MakeCoPrimary(InstanceKey replica) implements Operation {
         if (!isRing) {
             return Optional.of(new Refusal(
                     RefusalCode.WRONG_STATE,
-                    primary.key() + " replicates from " + above.get() + ": it is no primary",
+                    primary.key() + " replicates from " + above.get() + ": it is not a primary",
                     "take-master swaps the two"));
         }
         boolean isWritable =
@@ -119,7 +121,7 @@ public record MakeCoPrimary(InstanceKey replica) implements Operation {
         return isWritable
                 ? Optional.of(new Refusal(
                         RefusalCode.WRONG_STATE,
-                        primary.key() + " is a co-primary of " + above.get() + ", which takes writes",
+                        primary.key() + " is a co-primary of " + above.get() + ", which is writable",
                         "set-read-only " + above.get() + " first"))
                 : Optional.empty();
     }
@@ -156,7 +158,7 @@ public record MakeCoPrimary(InstanceKey replica) implements Operation {
         List<Stage> stages = new ArrayList<>();
         if (!isByGtid(pair)) {
             stages.add(Stage.of(
-                    "Read where the log of " + replica + " ends",
+                    "Read the binlog coordinates of " + replica,
                     Strand.of(replica, IfItFails.ABORT, new Step.ReadLogEnd(replica))));
         }
         stages.add(Stage.of(

@@ -65,8 +65,8 @@ public record MakePrimary(InstanceKey replica) implements Operation {
         if (source.map(Member::isLastCheckValid).orElse(false)) {
             return Optional.of(new Refusal(
                     RefusalCode.WRONG_STATE,
-                    r.source() + " answers: it is the primary",
-                    "graceful-master-takeover replaces a living primary without loss"));
+                    r.source() + " is reachable and is still the primary",
+                    "graceful-master-takeover replaces a running primary without loss"));
         }
         return source.flatMap(Member::instance).filter(Instance::isReplica).isPresent()
                 ? Optional.of(new Refusal(
@@ -81,8 +81,8 @@ public record MakePrimary(InstanceKey replica) implements Operation {
         if (own.isEmpty() || !r.channel().usesGtid()) {
             return Optional.of(new Refusal(
                     RefusalCode.NO_GTID,
-                    replica + " goes by file and position",
-                    "recover finds a way if there is one"));
+                    replica + " replicates by file and position",
+                    "use recover, which tries the other methods"));
         }
         for (Member sibling : situation.replicasOf(r.source())) {
             Optional<GtidSet> more = sibling.instance()
@@ -92,7 +92,7 @@ public record MakePrimary(InstanceKey replica) implements Operation {
             if (more.isPresent()) {
                 return Optional.of(new Refusal(
                         RefusalCode.WRONG_STATE,
-                        sibling.key() + " has executed what " + replica + " has not: "
+                        sibling.key() + " has transactions that " + replica + " lacks: "
                                 + more.get().subtract(own.get()).toLine(),
                         "make that one the primary, or use recover"));
             }
@@ -108,19 +108,19 @@ public record MakePrimary(InstanceKey replica) implements Operation {
             }
         }
         Stage promotion = Stage.of(
-                "Cut " + replica + " off " + r.source(),
+                "Disconnect " + replica + " from " + r.source(),
                 Strand.of(
                         replica,
                         IfItFails.ABORT,
                         r.stop(),
                         new Step.DetachSource(replica, r.channel().name(), r.source())));
         Stage opening = Stage.of(
-                "Let " + replica + " take writes",
+                "Make " + replica + " writable",
                 Strand.of(replica, IfItFails.ABORT, new Step.SetReadOnly(replica, false, false, Step.STATEMENT_LIMIT)));
         return new Planned.Ready(
                 Plan.of(promotion, many.stage("Place the siblings of " + replica + " below it"), opening),
                 many.prediction()
                         .cutting(replica)
-                        .risking(List.of("should " + r.source() + " come back, there are two primaries")));
+                        .risking(List.of("if " + r.source() + " comes back, there will be two primaries")));
     }
 }

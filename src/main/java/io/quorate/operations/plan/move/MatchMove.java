@@ -54,15 +54,16 @@ record MatchMove(Replica replica, Instance source) {
                 : Optional.of(new Refusal(
                         RefusalCode.NO_MARKERS,
                         "PseudoGTIDPattern is empty: logs cannot be matched",
-                        "set AutoPseudoGTID to have markers written, or PseudoGTIDPattern if you write them yourself"));
+                        "set AutoPseudoGTID to inject Pseudo-GTID entries, or PseudoGTIDPattern if you"
+                                + " inject them yourself"));
     }
 
     private static Optional<Refusal> toBinlogServer(Instance source) {
         return source.isBinlogServer()
                 ? Optional.of(new Refusal(
                         RefusalCode.CANNOT_REPLICATE,
-                        source.key() + " is a binlog server: it hands on its source's log and has none of its own",
-                        "relocate finds the way by way of its source"))
+                        source.key() + " is a binlog server: it relays its source's binary log and has none of its own",
+                        "use relocate, which matches against its source"))
                 : Optional.empty();
     }
 
@@ -74,7 +75,7 @@ record MatchMove(Replica replica, Instance source) {
                 .map(held -> new Refusal(
                         RefusalCode.LOCKED,
                         source + " is in maintenance by " + held.owner() + ": " + held.reason(),
-                        "wait until that is over, or end-maintenance if it is forgotten"));
+                        "wait for the maintenance to end, or run end-maintenance if it is stale"));
     }
 
     Strand strand(Situation situation, IfItFails ifItFails) {
@@ -117,14 +118,13 @@ record MatchMove(Replica replica, Instance source) {
                                         > 0,
                                 () -> true);
         if (lags) {
-            risks.add(source.key() + " lags, or does not replicate: where it is behind " + replica.key()
-                    + " the move is given up");
+            risks.add(source.key() + " is lagging or not replicating: the move fails if it is behind " + replica.key());
         }
         if (Correlate.of(replica, source, situation.policy(), REHEARSAL, true)
                         .logs()
                         .size()
                 == 1) {
-            risks.add(replica.key() + " is matched by its relay logs, which may hold no marker any more");
+            risks.add(replica.key() + " is matched by its relay logs, which may no longer contain a Pseudo-GTID entry");
         }
         return risks;
     }

@@ -68,8 +68,8 @@ public record MoveBelow(InstanceKey replica, InstanceKey sibling) implements Ope
                         RefusalCode.WRONG_STATE,
                         two.replica().key() + " replicates from "
                                 + two.replica().source() + ", " + two.sibling().key() + " from "
-                                + two.sibling().source() + ": they are no siblings",
-                        "relocate finds another way if there is one"));
+                                + two.sibling().source() + ": they are not siblings",
+                        "use relocate, which tries the other methods"));
     }
 
     private Planned plan(Two two, Situation situation) {
@@ -97,7 +97,7 @@ public record MoveBelow(InstanceKey replica, InstanceKey sibling) implements Ope
         Plan plan = Plan.of(
                         Stage.of("Stop both", PositionMove.standStill(r), PositionMove.standStill(s)),
                         Stage.of(
-                                "Let the one behind catch up",
+                                "Bring both replicas to the same position",
                                 align(r, s, situation, List.of()),
                                 align(s, r, situation, List.of(new Step.ReadLogEnd(sibling)))),
                         new Stage(
@@ -123,6 +123,6 @@ public record MoveBelow(InstanceKey replica, InstanceKey sibling) implements Ope
     private static List<String> risks(Replica source) {
         return source.instance().isReadOnly()
                 ? List.of()
-                : List.of(source.key() + " takes writes: what is written there meanwhile would be missed");
+                : List.of(source.key() + " is writable: writes to it during the move would be missed");
     }
 }

@@ -77,7 +77,7 @@ public record MoveEquivalent(InstanceKey replica, InstanceKey below) implements 
                 ? Optional.of(new Refusal(
                         RefusalCode.WRONG_STATE,
                         replica.key() + " replicates from " + below + " already",
-                        "start-replica lets it go on"))
+                        "run start-replica to resume replication"))
                 : Optional.empty();
     }
 
@@ -90,7 +90,7 @@ public record MoveEquivalent(InstanceKey replica, InstanceKey below) implements 
                 ? Optional.empty()
                 : Optional.of(new Refusal(
                         RefusalCode.WRONG_STATE,
-                        replica.key() + " replicates: its place is another one every moment",
+                        replica.key() + " is replicating, so its position keeps changing",
                         "relocate it, or stop-replica first"));
     }
 
@@ -103,8 +103,8 @@ public record MoveEquivalent(InstanceKey replica, InstanceKey below) implements 
                 .map(place -> Checked.of(new Found(r, place.at())))
                 .orElseGet(() -> Checked.refused(new Refusal(
                         RefusalCode.TOO_COMPLEX,
-                        "no place in the log of " + below + " is known to be " + executed + " in the log of " + source,
-                        "relocate finds another way if there is one")));
+                        "no coordinates on " + below + " are known to be equivalent to " + executed + " on " + source,
+                        "use relocate, which tries the other methods")));
     }
 
     private static boolean isStillThere(Place place, Instance target) {

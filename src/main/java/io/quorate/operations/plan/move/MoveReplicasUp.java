@@ -37,7 +37,7 @@ public record MoveReplicasUp(InstanceKey source, String pattern) implements Oper
     @Override
     public String describe() {
         return "move the replicas of " + source + " up, beside it"
-                + (pattern.isEmpty() ? "" : ", those like '" + pattern + "'");
+                + (pattern.isEmpty() ? "" : ", those matching '" + pattern + "'");
     }
 
     @Override

@@ -81,8 +81,7 @@ public record MoveUp(InstanceKey replica) implements Operation {
                         ? Replica.of(m)
                         : Checked.refused(
                                 RefusalCode.NOT_A_REPLICA,
-                                m.key() + ", the source of " + replica.key()
-                                        + ", is the head: there is nothing above it"));
+                                m.key() + ", the source of " + replica.key() + ", is the primary and has no source"));
     }
 
     private Planned plan(Three three, Situation situation) {
@@ -112,7 +111,7 @@ public record MoveUp(InstanceKey replica) implements Operation {
                                 PositionMove.standStillAsSource(m),
                                 Strand.of(replica, IfItFails.ABORT, r.stop())),
                         Stage.of(
-                                "Let " + replica + " take all that " + m.key() + " has",
+                                "Let " + replica + " catch up with " + m.key(),
                                 new Strand(
                                         replica,
                                         IfItFails.ABORT,
@@ -133,6 +132,6 @@ public record MoveUp(InstanceKey replica) implements Operation {
     static List<String> risks(Replica source) {
         return source.instance().isReadOnly()
                 ? List.of()
-                : List.of(source.key() + " takes writes: what was written there alone is not above it");
+                : List.of(source.key() + " is writable: its own writes do not exist on its source");
     }
 }

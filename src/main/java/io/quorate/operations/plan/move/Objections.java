@@ -38,7 +38,7 @@ final class Objections {
                 ? Optional.of(new Refusal(
                         RefusalCode.RING,
                         source + " replicates from " + replica + ", directly or through others",
-                        "move " + source + " out of there first"))
+                        "move " + source + " out of that subtree first"))
                 : Optional.empty();
     }
 
@@ -62,7 +62,7 @@ final class Objections {
                 .map(reason -> new Refusal(
                         RefusalCode.PURGED,
                         reason,
-                        "choose a source that still has them, or restore " + replica.key() + " from a copy"));
+                        "choose a source that still has them, or restore " + replica.key() + " from a backup"));
     }
 
     /** A replica that goes by GTID is not moved in a way that would make it give that up. */
@@ -70,8 +70,8 @@ final class Objections {
         return replica.channel().usesGtid()
                 ? Optional.of(new Refusal(
                         RefusalCode.NO_GTID,
-                        replica.key() + " goes by GTID, and " + source + " has no GTIDs of that kind",
-                        "disable-gtid first, if it shall go by file and position from now on"))
+                        replica.key() + " replicates by GTID, and " + source + " has no compatible GTIDs",
+                        "run disable-gtid first to replicate by file and position"))
                 : Optional.empty();
     }
 
@@ -84,8 +84,8 @@ final class Objections {
         return replica.channel().usesGtid()
                 ? Optional.of(new Refusal(
                         RefusalCode.WRONG_STATE,
-                        replica.key() + " goes by GTID, which " + means + " would make it give up",
-                        "relocate or move-gtid it; or disable-gtid first, if it shall go by file and position"))
+                        replica.key() + " replicates by GTID, which " + means + " would disable",
+                        "use relocate or move-gtid, or run disable-gtid first to replicate by" + " file and position"))
                 : Optional.empty();
     }
 
@@ -112,7 +112,6 @@ final class Objections {
                                                 + limit.toSeconds()
                                                 + " s (ReasonableMaintenanceReplicationLagSeconds)"))
                                 : Optional.<Refusal>empty(),
-                        () -> Optional.of(
-                                Refusal.of(RefusalCode.LAGS, "it is not known how much " + replica.key() + " lags")));
+                        () -> Optional.of(Refusal.of(RefusalCode.LAGS, "the lag of " + replica.key() + " is unknown")));
     }
 }

@@ -35,7 +35,7 @@ import java.util.stream.Stream;
  */
 record Rebuild(Rejoin asked) {
 
-    private static final String BY_OTHER_MEANS = "restore it from a copy made by other means";
+    private static final String BY_OTHER_MEANS = "restore it from a backup";
 
     /** Who gives the data; empty when nobody can. */
     private Optional<Instance> donor(Topology known) {
@@ -74,8 +74,8 @@ record Rebuild(Rejoin asked) {
         boolean isFree = taker.isAtLeast(8, 0, 37) && donor.isAtLeast(8, 0, 37);
         return isSame || (isSameLine && isFree)
                 ? Optional.empty()
-                : Optional.of(taker + " cannot take a copy of " + donor
-                        + ": until 8.0.36 both have to be of the same version, from then on of the same line");
+                : Optional.of(taker + " cannot clone " + donor
+                        + ": the versions must match up to 8.0.36, and the release series after that");
     }
 
     Planned plan(Checked<Pair> pair, Situation situation) {
@@ -102,8 +102,8 @@ record Rebuild(Rejoin asked) {
                 ? Optional.empty()
                 : Optional.of(new Refusal(
                         RefusalCode.WRONG_STATE,
-                        asked.server() + " takes writes, and all its data would be deleted",
-                        "be sure that it is the right one, then set-read-only " + asked.server()));
+                        asked.server() + " is writable, and all its data would be deleted",
+                        "check that it is the right server, then run set-read-only " + asked.server()));
     }
 
     private Optional<Refusal> toReplicas(Situation situation) {
@@ -124,7 +124,7 @@ record Rebuild(Rejoin asked) {
                 ? Optional.empty()
                 : Optional.of(new Refusal(
                         RefusalCode.WRONG_STATE,
-                        successor.key() + " neither takes writes nor replicates: its data may not be the right ones",
+                        successor.key() + " is neither writable nor replicating: its data may be stale",
                         "name the primary"));
     }
 
@@ -133,11 +133,11 @@ record Rebuild(Rejoin asked) {
                 ? Optional.empty()
                 : Optional.of(new Refusal(
                         RefusalCode.NOBODY,
-                        "nobody can give " + asked.server() + " a copy: "
+                        "no clone donor is available for " + asked.server() + ": "
                                 + reasonAgainst(
                                                 pair.returned().version(),
                                                 pair.successor().version())
-                                        .orElse("no server with these data answers"),
+                                        .orElse("no server with this data is reachable"),
                         BY_OTHER_MEANS));
     }
 
@@ -147,8 +147,8 @@ record Rebuild(Rejoin asked) {
                 ? Optional.empty()
                 : Optional.of(new Refusal(
                         RefusalCode.NOBODY,
-                        "no replica of " + asked.below() + " runs whose account " + asked.server()
-                                + " could replicate with afterwards",
+                        asked.below() + " has no running replica whose replication account " + asked.server()
+                                + " could use afterwards",
                         "set ReplicationCredentialsQuery"));
     }
 
@@ -177,21 +177,20 @@ record Rebuild(Rejoin asked) {
     private List<String> risks(Pair pair) {
         InstanceKey server = asked.server();
         List<String> risks = new ArrayList<>();
-        risks.add("ALL DATA of " + server + " are deleted, for good");
+        risks.add("ALL DATA on " + server + " is permanently deleted");
         Optional<GtidSet> has = pair.returned().gtid().executed();
         Optional<GtidSet> had = pair.successor().gtid().executed();
         if (has.isPresent() && had.isPresent()) {
             GtidSet own = OwnTransactions.of(has.get(), had.get());
             risks.add(
                     own.isEmpty()
-                            ? "it has no transactions of its own; rejoin without a copy may do"
-                            : "nobody else has its transactions " + own.toLine() + "; export-transactions " + server
+                            ? "it has no errant transactions; rejoin without --clone may be enough"
+                            : "no other server has its transactions " + own.toLine() + "; export-transactions " + server
                                     + " saves them");
         }
-        risks.add("unless something supervises its process, somebody has to start " + server
-                + " when it has taken the copy");
-        risks.add("it comes back open for writes unless its configuration file says read_only = ON, and is closed as"
-                + " soon as it answers");
+        risks.add("if mysqld has no supervisor process, start " + server + " manually after the clone");
+        risks.add("it restarts writable unless its configuration file sets read_only = ON, and is set read-only as"
+                + " soon as it is reachable");
         return risks;
     }
 }

@@ -58,7 +58,7 @@ public record RegroupBinlogServers(InstanceKey source) implements Operation {
     public Planned plan(Situation situation) {
         List<Instance> servers = binlogServers(situation.topology());
         if (servers.isEmpty()) {
-            return Refusal.of(RefusalCode.NOBODY, "no binlog server that answers replicates from " + source);
+            return Refusal.of(RefusalCode.NOBODY, "no reachable binlog server replicates from " + source);
         }
         InstanceKey first = servers.get(0).key();
         Many many = new Many(situation, first);

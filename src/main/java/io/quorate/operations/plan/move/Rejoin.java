@@ -59,7 +59,7 @@ public record Rejoin(InstanceKey server, InstanceKey below, boolean isCloned) im
 
     @Override
     public String describe() {
-        return (isCloned ? "replace ALL DATA of " + server + " by a copy, and let it" : "let " + server)
+        return (isCloned ? "replace ALL DATA of " + server + " with a clone, and let it" : "let " + server)
                 + " rejoin below " + below;
     }
 
@@ -114,7 +114,7 @@ public record Rejoin(InstanceKey server, InstanceKey below, boolean isCloned) im
                 .map(channel -> new Refusal(
                         RefusalCode.WRONG_STATE,
                         server + " replicates from " + channel.source(),
-                        "relocate moves a replica that runs"));
+                        "use relocate to move a running replica"));
     }
 
     private static Checked<Pair> pair(Instance returned, Instance successor) {
@@ -126,8 +126,8 @@ public record Rejoin(InstanceKey server, InstanceKey below, boolean isCloned) im
         }
         return Checked.refused(new Refusal(
                 RefusalCode.NO_GTID,
-                returned.key() + " and " + successor.key() + " do not both keep GTIDs of the same kind",
-                "nothing else tells whether the one has what the other executed; restore it from a copy"));
+                returned.key() + " and " + successor.key() + " do not use compatible GTIDs",
+                "their transactions cannot be compared; restore it from a backup"));
     }
 
     private static Optional<Refusal> toOwnTransactions(Pair pair) {
@@ -136,8 +136,8 @@ public record Rejoin(InstanceKey server, InstanceKey below, boolean isCloned) im
         if (had.isEmpty() || has.isEmpty()) {
             return Optional.of(Refusal.of(
                     RefusalCode.NO_GTID,
-                    "it is not known what " + pair.returned().key() + " and "
-                            + pair.successor().key() + " have executed"));
+                    "the executed GTID sets of " + pair.returned().key() + " and "
+                            + pair.successor().key() + " are unknown"));
         }
         GtidSet missing = OwnTransactions.of(has.get(), had.get());
         if (missing.isEmpty()) {
@@ -150,7 +150,8 @@ public record Rejoin(InstanceKey server, InstanceKey below, boolean isCloned) im
                     RefusalCode.OWN_TRANSACTIONS,
                     key + " has executed up to " + own + ", and the binary log of "
                             + pair.successor().key() + " does not prove that it has too",
-                    "keep it read-only, compare their logs (mariadb-binlog), and restore it from a copy"));
+                    "keep it read-only, compare their binary logs (mariadb-binlog), and restore"
+                            + " it from a backup"));
         }
         return Optional.of(new Refusal(
                 RefusalCode.OWN_TRANSACTIONS,
@@ -200,8 +201,8 @@ public record Rejoin(InstanceKey server, InstanceKey below, boolean isCloned) im
                 ? Optional.empty()
                 : Optional.of(new Refusal(
                         RefusalCode.NOBODY,
-                        "the account with which " + server + " is to replicate is not known: no replica of " + below
-                                + " runs that tells its own",
+                        "the replication account for " + server
+                                + " is unknown: it cannot be read from any running replica of " + below,
                         "set ReplicationCredentialsQuery"));
     }
 
@@ -316,8 +317,8 @@ public record Rejoin(InstanceKey server, InstanceKey below, boolean isCloned) im
             risks.add(below + " is read-only: it may not be the primary");
         }
         if (lender.isEmpty() && !pair.returned().replicationCredentialsAvailable()) {
-            risks.add("no replica of " + below + " runs whose account could be used; " + server
-                    + " needs one of its own");
+            risks.add(below + " has no running replica whose replication account could be used; " + server
+                    + " needs its own");
         }
         List<ScheduledEvents.Name> running = pair.returned().events().running();
         if (!running.isEmpty() && eventsToDisable(pair, lender, situation).isEmpty()) {

@@ -74,8 +74,9 @@ public record Relocate(InstanceKey replica, InstanceKey below) implements Operat
     private Refusal tooComplex(Replica r) {
         return new Refusal(
                 RefusalCode.TOO_COMPLEX,
-                replica + " goes by file and position below " + r.source() + ", and " + below
-                        + " is neither its sibling nor the server above its source: its place in that log is not known",
+                replica + " replicates by file and position from " + r.source() + ", and " + below
+                        + " is neither its sibling nor its source's source: the matching binlog"
+                        + " coordinates are unknown",
                 "move it step by step, or enable-gtid");
     }
 }

@@ -31,7 +31,7 @@ public record RelocateReplicas(InstanceKey source, InstanceKey below, String pat
     @Override
     public String describe() {
         return "relocate the replicas of " + source + " below " + below
-                + (pattern.isEmpty() ? "" : ", those like '" + pattern + "'");
+                + (pattern.isEmpty() ? "" : ", those matching '" + pattern + "'");
     }
 
     @Override
@@ -93,9 +93,9 @@ public record RelocateReplicas(InstanceKey source, InstanceKey below, String pat
                     replica.key(),
                     new Refusal(
                             RefusalCode.TOO_COMPLEX,
-                            "it goes by file and position",
+                            "it replicates by file and position",
                             method.isPresent() && !isStuck(method.get(), situation)
-                                    ? "relocate it by itself: " + below + " has to be stopped for that"
+                                    ? "relocate it separately, which stops replication on " + below
                                     : "enable-gtid, or move it step by step"));
         }
     }

@@ -19,7 +19,7 @@ public record Rematch(InstanceKey replica) implements Operation {
 
     @Override
     public String describe() {
-        return "match " + replica + " below its source anew";
+        return "rematch " + replica + " below its source";
     }
 
     @Override

@@ -81,7 +81,7 @@ public record Repoint(InstanceKey replica, Optional<InstanceKey> below) implemen
                 ? Optional.of(new Refusal(
                         RefusalCode.WRONG_STATE,
                         replica.key() + " is detached from " + source.reattached(),
-                        "reattach-replica it, or name the source to repoint it at"))
+                        "run reattach-replica, or name the source to repoint it at"))
                 : Optional.empty();
     }
 
@@ -93,7 +93,7 @@ public record Repoint(InstanceKey replica, Optional<InstanceKey> below) implemen
         if (replica.channel().executedCoordinates().isEmpty()) {
             return Optional.of(Refusal.of(
                     RefusalCode.WRONG_STATE,
-                    replica.key() + " has never executed anything: its place in a source's log is not known"));
+                    replica.key() + " has never applied an event, so its source coordinates are unknown"));
         }
         boolean isBehind = pair.source().isBinlogServer()
                 && pair.source()
@@ -144,11 +144,12 @@ public record Repoint(InstanceKey replica, Optional<InstanceKey> below) implemen
         Replica replica = pair.replica();
         boolean isNew = !replica.source().equals(pair.source().key());
         if (isNew && !replica.channel().usesGtid()) {
-            risks.add(replica.key() + " goes on at the same file and position: that is right only if "
-                    + pair.source().key() + " has the same log as " + replica.source());
+            risks.add(replica.key() + " continues at the same file and position, which is correct only if "
+                    + pair.source().key() + " has the same binary log as " + replica.source());
         }
         if (!isReachable(pair, situation)) {
-            risks.add(pair.source().key() + " does not answer: " + replica.key() + " will replicate only when it does");
+            risks.add(
+                    pair.source().key() + " is unreachable: " + replica.key() + " will not replicate until it is back");
         }
         risks.addAll(Risks.ofStanding(replica));
         risks.addAll(Risks.ofVersions(replica.instance(), pair.source()));

@@ -18,7 +18,7 @@ final class Risks {
     static List<String> ofStanding(Replica replica) {
         ReplicationChannel channel = replica.channel();
         Optional<String> stopped = replica.running().isEmpty()
-                ? Optional.of(replica.key() + " is stopped and stays so")
+                ? Optional.of(replica.key() + " is stopped and stays stopped")
                 : Optional.empty();
         boolean hasFailed =
                 !channel.sqlThread().isRunning() && channel.sqlError().isPresent();
@@ -33,7 +33,7 @@ final class Risks {
     static List<String> ofVersions(Instance replica, Instance source) {
         return ReplicationCompatibility.isOlder(replica, source)
                 ? List.of(replica.key() + " (" + replica.version().line() + ") is older than " + source.key() + " ("
-                        + source.version().line() + "), and stops at whatever it does not know")
+                        + source.version().line() + "), and will stop at any event it does not support")
                 : List.of();
     }
 
@@ -45,7 +45,7 @@ final class Risks {
                 .errant()
                 .map(errant -> own.map(errant::subtract).orElse(errant))
                 .filter(errant -> !errant.isEmpty())
-                .map(errant -> source.key() + " has transactions that its own source never had, and " + replica.key()
+                .map(errant -> source.key() + " has errant transactions, and " + replica.key()
                         + " will execute them too: " + errant.toLine())
                 .stream()
                 .toList();

@@ -70,8 +70,8 @@ final class Selection {
         } catch (PatternSyntaxException e) {
             return Checked.refused(new Refusal(
                     RefusalCode.BAD_ARGUMENT,
-                    "pattern '" + pattern + "' is no regular expression: " + e.getDescription(),
-                    "it is sought in host:port"));
+                    "pattern '" + pattern + "' is not a valid regular expression: " + e.getDescription(),
+                    "the pattern is matched against host:port"));
         }
     }
 }

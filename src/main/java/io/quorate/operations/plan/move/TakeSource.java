@@ -36,7 +36,7 @@ public record TakeSource(InstanceKey replica) implements Operation {
 
     @Override
     public String describe() {
-        return "let " + replica + " take the place of its source";
+        return "swap " + replica + " with its source";
     }
 
     @Override
@@ -127,7 +127,7 @@ public record TakeSource(InstanceKey replica) implements Operation {
                                 PositionMove.standStillAsSource(m),
                                 Strand.of(replica, IfItFails.ABORT, r.stop())),
                         Stage.of(
-                                "Let " + replica + " take all that " + m.key() + " has",
+                                "Let " + replica + " catch up with " + m.key(),
                                 new Strand(replica, IfItFails.ABORT, up)),
                         Stage.of(
                                 "Place " + replica + " below " + above,

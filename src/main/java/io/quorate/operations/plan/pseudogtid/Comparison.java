@@ -98,7 +98,8 @@ public final class Comparison {
 
     private void compare(LoggedEvent mine, LoggedEvent theirs) {
         if (!forms.areAlike(mine, theirs)) {
-            difference = Optional.of("after " + alike + " events that are alike: its " + mine + ", there " + theirs);
+            difference = Optional.of(
+                    "after " + alike + " matching events: the replica has " + mine + ", the target has " + theirs);
             return;
         }
         alike++;

@@ -31,7 +31,7 @@ final class BinaryLogChecks {
                 ? Optional.empty()
                 : Optional.of(Refusal.of(
                         RefusalCode.BAD_ARGUMENT,
-                        "'" + file + "' is no binary log of " + instance.key() + ", which writes " + current));
+                        "'" + file + "' is not a binary log of " + instance.key() + ", which writes " + current));
     }
 
     private static String base(String file) {
@@ -51,6 +51,6 @@ final class BinaryLogChecks {
         if (executed.compareTo(BinlogCoordinates.binary(file, 0)) <= 0) {
             return Optional.of(replica.key() + " has executed up to " + executed + " only");
         }
-        return replica.isLastCheckValid() ? Optional.empty() : Optional.of(replica.key() + " does not answer");
+        return replica.isLastCheckValid() ? Optional.empty() : Optional.of(replica.key() + " is unreachable");
     }
 }

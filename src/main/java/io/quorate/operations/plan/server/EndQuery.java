@@ -41,7 +41,7 @@ public record EndQuery(InstanceKey key, long connectionId) implements Operation 
                                 "Kill a query on " + key,
                                 key,
                                 new Step.Perform(key, new ServerAction.KillQuery(connectionId))),
-                        List.of("Whatever connection " + connectionId + " runs by then is ended; SHOW PROCESSLIST on "
-                                + key + " tells whether it exists and what that is")));
+                        List.of("The statement that connection " + connectionId
+                                + " is running at that moment is killed; check it with SHOW PROCESSLIST on " + key)));
     }
 }

@@ -44,7 +44,7 @@ public record FlushLogsUntil(InstanceKey key, String file) implements Operation 
         if (!isToCome || times > Integer.MAX_VALUE) {
             return Planned.Refusal.of(
                     RefusalCode.BAD_ARGUMENT,
-                    "'" + file + "' is no later binary log of " + key + ", which writes " + written.file());
+                    "'" + file + "' is not a later binary log of " + key + ", which writes " + written.file());
         }
         return new FlushLogs(key, (int) times).plan(situation);
     }

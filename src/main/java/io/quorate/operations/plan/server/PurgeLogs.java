@@ -32,7 +32,7 @@ public record PurgeLogs(InstanceKey key, Optional<String> file, boolean isForced
 
     @Override
     public String describe() {
-        return "purge the binary logs of " + key + " before " + file.orElse("the one written now");
+        return "purge the binary logs of " + key + " before " + file.orElse("the current file");
     }
 
     @Override
@@ -88,6 +88,6 @@ public record PurgeLogs(InstanceKey key, Optional<String> file, boolean isForced
                         "Purge the binary logs of " + key,
                         key,
                         new Step.Perform(key, new ServerAction.PurgeBinaryLogs(upTo, mostReaders))),
-                List.of("Whoever has not read up to " + upTo + " by then can no longer replicate from " + key));
+                List.of("Replicas that have not read up to " + upTo + " can no longer replicate from " + key));
     }
 }

@@ -23,7 +23,7 @@ public record RenewAccount(InstanceKey key) implements Operation {
 
     @Override
     public String describe() {
-        return "renew the account with which " + key + " replicates";
+        return "renew the replication account of " + key;
     }
 
     @Override

@@ -24,7 +24,7 @@ public record ResetReplica(InstanceKey key) implements Operation {
 
     @Override
     public String describe() {
-        return "make " + key + " forget its source";
+        return "reset replication on " + key;
     }
 
     @Override
@@ -54,7 +54,7 @@ public record ResetReplica(InstanceKey key) implements Operation {
 
     private Planned reset(Replica replica) {
         Planned.Ready ready = OnOneServer.ready(
-                "Make " + key + " forget its source",
+                "Reset replication on " + key,
                 key,
                 List.of(
                         replica.stop(),

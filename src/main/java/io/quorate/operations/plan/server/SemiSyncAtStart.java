@@ -76,8 +76,8 @@ record SemiSyncAtStart(List<Step> steps, List<String> risks) {
     private static Optional<Boolean> wantedByBalance(Replica replica, Situation situation, List<String> risks) {
         Optional<Instance> source = situation.live(replica.source()).value();
         if (source.isEmpty()) {
-            risks.add(replica.source() + " does not answer: whether " + replica.key()
-                    + " shall acknowledge its commits is not checked");
+            risks.add(replica.source() + " is unreachable: cannot check whether " + replica.key()
+                    + " should be a semi-sync replica");
             return Optional.empty();
         }
         SemiSync demand = source.get().semiSync();

@@ -78,7 +78,7 @@ public record SkipQuery(InstanceKey key) implements Operation {
                 isMariaDb && fetched ? List.of(new Step.StartReplication(key, channel, Threads.IO)) : List.of();
         return OnOneServer.risking(
                 OnOneServer.ready("Skip the transaction that fails on " + key, key, steps, otherwise),
-                List.of("What the skipped transaction would have changed stays different on " + key + " ("
+                List.of("The changes of the skipped transaction will be missing on " + key + " ("
                         + replica.channel().sqlError() + ")"));
     }
 }

@@ -33,7 +33,7 @@ public record StopReplicaNicely(InstanceKey key, Duration limit) implements Oper
 
     @Override
     public String describe() {
-        return "stop replication on " + key + " once it has executed what it received";
+        return "stop replication on " + key + " once its relay logs are applied";
     }
 
     @Override
@@ -53,7 +53,7 @@ public record StopReplicaNicely(InstanceKey key, Duration limit) implements Oper
                 ? Optional.of(new Refusal(
                         RefusalCode.WRONG_STATE,
                         "The SQL thread of " + key + " stopped with error "
-                                + replica.channel().sqlError() + ": it cannot execute what it received",
+                                + replica.channel().sqlError() + ": it cannot apply its relay logs",
                         "repair it first, or stop it at once with stop-replica"))
                 : Optional.empty();
     }
@@ -69,6 +69,6 @@ public record StopReplicaNicely(InstanceKey key, Duration limit) implements Oper
             steps.add(new Step.AwaitRelayLogsApplied(key, channel, limit));
         }
         steps.add(new Step.StopReplication(key, channel, Threads.BOTH));
-        return OnOneServer.ready("Stop replication on " + key + " nicely", key, steps, replica.restart());
+        return OnOneServer.ready("Apply the relay logs and stop replication on " + key, key, steps, replica.restart());
     }
 }

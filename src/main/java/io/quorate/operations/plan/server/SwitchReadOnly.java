@@ -60,7 +60,7 @@ public record SwitchReadOnly(InstanceKey key, boolean readOnly) implements Opera
 
     private List<String> risksOfClosing(Instance instance, Situation situation) {
         return !instance.isReadOnly() && otherWritable(situation).isEmpty()
-                ? List.of("no other server of the cluster takes writes: nobody can write then")
+                ? List.of("no other server of the cluster is writable: writes will be unavailable")
                 : List.of();
     }
 
@@ -75,8 +75,8 @@ public record SwitchReadOnly(InstanceKey key, boolean readOnly) implements Opera
     private List<String> risksOfOpening(Instance instance, Situation situation) {
         List<String> risks = new ArrayList<>();
         instance.channel()
-                .ifPresent(channel -> risks.add(key + " replicates from " + channel.source()
-                        + ": what is written on it will be missing everywhere else"));
+                .ifPresent(channel -> risks.add(
+                        key + " replicates from " + channel.source() + ": writes to it become errant transactions"));
         otherWritable(situation).forEach(other -> risks.add(other + " is writable too"));
         return risks;
     }

@@ -64,7 +64,7 @@ public record SwitchSemiSync(InstanceKey key, Side side, boolean on) implements 
                 OnOneServer.ready("Switch semi-sync on " + key, key, steps, restart),
                 instance.semiSync().isAvailable()
                         ? List.of()
-                        : List.of(key + " has not loaded the semi-sync plugins of both sides: without the "
-                                + (side == Side.SOURCE ? "source" : "replica") + "'s this will fail"));
+                        : List.of(key + " has not loaded both semi-sync plugins: this fails without the "
+                                + (side == Side.SOURCE ? "source" : "replica") + " plugin"));
     }
 }

@@ -158,7 +158,8 @@ public class LogWriter extends AbstractPersistentActor {
     /** Why this journal's promises must not be trusted, though its content may be used. */
     private Optional<String> suspicion(JournalEvent.Identity stored) {
         if (!stored.node().equals(place.node())) {
-            return Optional.of("the journal is that of node " + stored.node() + ": a copy, or this node was renamed");
+            return Optional.of(
+                    "the journal belongs to node " + stored.node() + ": it was copied, or this node was renamed");
         }
         Optional<Marker> marker = place.marker().flatMap(Marker::read);
         if (marker.isEmpty() || isAlone()) {
@@ -262,12 +263,12 @@ public class LogWriter extends AbstractPersistentActor {
 
     @Override
     public void onRecoveryFailure(Throwable cause, scala.Option<Object> event) {
-        fail("The journal of the log cannot be read: " + cause.getMessage(), cause);
+        fail("The Raft journal cannot be read: " + cause.getMessage(), cause);
     }
 
     @Override
     public void onPersistFailure(Throwable cause, Object event, long seqNr) {
-        fail("The journal of the log cannot be written: " + cause.getMessage(), cause);
+        fail("The Raft journal cannot be written: " + cause.getMessage(), cause);
     }
 
     @Override
@@ -284,7 +285,7 @@ public class LogWriter extends AbstractPersistentActor {
 
     @Override
     public void preRestart(Throwable reason, Optional<Object> message) {
-        fail("The log's writer failed: " + reason.getMessage(), reason);
+        fail("The Raft log writer failed: " + reason.getMessage(), reason);
         throw new IllegalStateException("the log's writer is never restarted", reason);
     }
 }

@@ -66,7 +66,7 @@ record Marker(Incarnation incarnation, long lastIndex) {
                 Files.createDirectories(folder);
             }
         } catch (IOException e) {
-            throw new UncheckedIOException("cannot make " + folder + ": " + e.getMessage(), e);
+            throw new UncheckedIOException("cannot create " + folder + ": " + e.getMessage(), e);
         }
     }
 }

@@ -141,7 +141,7 @@ final class Replay {
 
     private static void require(boolean condition, String finding) {
         if (!condition) {
-            throw new JournalUnusable("The journal of the log is inconsistent: " + finding);
+            throw new JournalUnusable("The Raft journal is inconsistent: " + finding);
         }
     }
 
@@ -154,7 +154,7 @@ final class Replay {
     }
 
     DurableState result() {
-        require(!isPartial, "its beginning is deleted, and no base was found that says what was there");
+        require(!isPartial, "its first events are deleted, and no base record replaces them");
         try {
             return new DurableState(
                     term,
@@ -162,7 +162,7 @@ final class Replay {
                     snapshot,
                     Log.startingAfter(baseIndex, baseTerm).append(entries));
         } catch (IllegalArgumentException e) {
-            throw new JournalUnusable("The journal of the log is inconsistent: " + e.getMessage());
+            throw new JournalUnusable("The Raft journal is inconsistent: " + e.getMessage());
         }
     }
 }

@@ -152,6 +152,6 @@ public class SnapshotVault extends AbstractPersistentActor {
     /** The reason would otherwise be lost: its owner only sees that it has stopped. */
     @Override
     public void onRecoveryFailure(Throwable cause, scala.Option<Object> event) {
-        LOG.error("Snapshots cannot be kept: {}", cause.getMessage());
+        LOG.error("Failed to store snapshots: {}", cause.getMessage());
     }
 }

@@ -29,7 +29,7 @@ final class NamingTrust extends X509ExtendedTrustManager {
                     + certificate.getIssuerX500Principal() + ") "
                     + invalid(certificate)
                             .orElseGet(() -> isOfAnother(cause)
-                                    ? "is not signed by the authority of this node"
+                                    ? "is not signed by a CA that this node trusts"
                                     : "is not accepted: " + cause.getMessage());
         }
 

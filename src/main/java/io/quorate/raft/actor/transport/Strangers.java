@@ -24,14 +24,14 @@ final class Strangers {
     void refused(SSLException failure) {
         String why = sentence(failure);
         if (isNew(why)) {
-            LOG.warn("Somebody who connected as a node was refused, and will not be mentioned again: {}", why);
+            LOG.warn("Refused a Raft peer connection (repeats are not logged): {}", why);
         }
     }
 
     /** The others refuse a node whose certificate is not valid, and each of them says so in its own log only. */
     void ownIsNotValid(X509Certificate own, String why) {
         if (isNew(own + why)) {
-            LOG.error("The certificate of this node is not valid, so that the others refuse it: {}", why);
+            LOG.error("The certificate of this node is not valid, so other nodes refuse it: {}", why);
         }
     }
 
@@ -47,13 +47,13 @@ final class Strangers {
         }
         String said = String.valueOf(failure.getMessage());
         if (said.contains("Empty client certificate chain")) {
-            return "it shows no certificate";
+            return "it presented no certificate";
         }
         if (said.contains("ecognized SSL message")) {
             return "it does not speak TLS; RaftTLSEnabled must be the same on all nodes";
         }
         return said.contains("Received fatal alert")
-                ? "it does not accept the certificate of this node, or its way of encrypting (" + said + ")"
+                ? "it does not accept the certificate of this node, or its TLS parameters (" + said + ")"
                 : said;
     }
 }

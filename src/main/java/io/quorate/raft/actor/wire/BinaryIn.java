@@ -108,7 +108,7 @@ public final class BinaryIn {
 
     private void need(int more) {
         if (bytes.length - position < more) {
-            throw new IllegalArgumentException("cut off after " + bytes.length + " bytes");
+            throw new IllegalArgumentException("truncated after " + bytes.length + " bytes");
         }
     }
 }

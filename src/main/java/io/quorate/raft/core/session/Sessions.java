@@ -170,7 +170,7 @@ public final class Sessions {
             return table;
         } catch (IOException | NegativeArraySizeException e) {
             throw new IllegalArgumentException(
-                    "request table of " + encoded.size() + " bytes is cut off or damaged", e);
+                    "request table of " + encoded.size() + " bytes is truncated or damaged", e);
         }
     }
 

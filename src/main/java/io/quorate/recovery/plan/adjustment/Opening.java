@@ -33,7 +33,7 @@ public record Opening(InstanceKey key) implements Adjustment {
 
     private Optional<Refusal> reasonAgainst(Instance instance, Situation situation) {
         if (!instance.isReadOnly()) {
-            return refused(key + " takes writes already");
+            return refused(key + " is already writable");
         }
         if (instance.isReplica()) {
             return refused(key + " is a replica now, of "
@@ -42,7 +42,7 @@ public record Opening(InstanceKey key) implements Adjustment {
         return situation.topology().heads().stream()
                 .filter(member -> !member.key().equals(key) && isOpen(member))
                 .findFirst()
-                .flatMap(other -> refused(other.key() + " takes writes in the same cluster: two would"));
+                .flatMap(other -> refused(other.key() + " is already writable in the same cluster"));
     }
 
     private static boolean isOpen(Member member) {

@@ -57,13 +57,13 @@ public record SemiSyncAdjustment(InstanceKey key, SemiSyncRule rule) implements 
             return Refusal.of(RefusalCode.NOBODY, nothing(semiSync, situation));
         }
         List<Stage> stages = new ArrayList<>();
-        add(stages, "Let no replica wait for acknowledgements itself", waiting(situation));
-        add(stages, "Let replicas acknowledge", strands(switches, true, situation));
+        add(stages, "Disable source-side semi-sync on replicas", waiting(situation));
+        add(stages, "Enable semi-sync on replicas", strands(switches, true, situation));
         if (balance(situation).acknowledging(semiSync) < semiSync.waitForReplicas()) {
             Step release = new Step.Perform(key, new ServerAction.ReleaseCommits());
-            stages.add(Stage.of("Release what waits", Strand.of(key, Strand.IfItFails.NOTE, release)));
+            stages.add(Stage.of("Release waiting commits", Strand.of(key, Strand.IfItFails.NOTE, release)));
         }
-        add(stages, "Let others acknowledge no more", strands(switches, false, situation));
+        add(stages, "Disable semi-sync on the other replicas", strands(switches, false, situation));
         return new Ready(new Plan(stages), Prediction.SAME);
     }
 
@@ -81,11 +81,11 @@ public record SemiSyncAdjustment(InstanceKey key, SemiSyncRule rule) implements 
     private String nothing(SemiSync semiSync, Situation situation) {
         SemiSyncBalance balance = balance(situation);
         return key + " waits for " + Amount.of(semiSync.waitForReplicas(), "acknowledgement") + " and has "
-                + Amount.of(balance.acknowledging(semiSync), "replica") + " to give any; "
+                + Amount.of(balance.acknowledging(semiSync), "replica") + " with semi-sync; "
                 + (balance.possible().isEmpty()
-                        ? "no other one replicates and has a priority (DetectSemiSyncEnforcedQuery)"
-                        : "of those that replicate and have a priority (" + names(balance)
-                                + ") none is to be switched");
+                        ? "no other running replica has a semi-sync priority (DetectSemiSyncEnforcedQuery)"
+                        : "none of the running replicas with a semi-sync priority (" + names(balance)
+                                + ") needs a change");
     }
 
     private static String names(SemiSyncBalance balance) {

@@ -52,13 +52,13 @@ record Acknowledgements(SemiSync primary, SortedMap<InstanceKey, SemiSync> all) 
     /** What of the newest transactions would be lost with the primary. */
     String risk() {
         if (!isWaiting()) {
-            return "what no replica has received by then: replication is asynchronous";
+            return "transactions that no replica has received: replication is asynchronous";
         }
         String waiting = "commits wait for " + primary.waitForReplicas() + " of " + primary.sourceClients()
                 + " semi-synchronous replicas";
         return mayFallBack()
-                ? "nothing that clients were told is written, unless it gave up waiting: " + waiting
-                : "nothing that clients were told is written: " + waiting;
+                ? "no acknowledged commits, unless semi-sync fell back to asynchronous: " + waiting
+                : "no acknowledged commits: " + waiting;
     }
 
     /** When clients are told so though no replica has it; none while the primary is not meant to wait. */
@@ -68,9 +68,8 @@ record Acknowledgements(SemiSync primary, SortedMap<InstanceKey, SemiSync> all) 
             String impatient = those(Acknowledgements::isImpatient);
             String careless = those(semiSync -> !semiSync.waitsAlone());
             if (!impatient.isEmpty()) {
-                found.add(
-                        "a commit that no replica has acknowledged within rpl_semi_sync_source_timeout counts as written"
-                                + " all the same, and that is less than an hour on " + impatient);
+                found.add("semi-sync falls back to asynchronous after rpl_semi_sync_source_timeout, which"
+                        + " is less than an hour on " + impatient);
             }
             if (!careless.isEmpty()) {
                 found.add("commits do not wait at all once too few replicas are connected:"

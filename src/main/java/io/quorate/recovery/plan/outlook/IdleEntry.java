@@ -58,8 +58,8 @@ public record IdleEntry(String key, String entry, String finds) {
         return server -> pattern.mayBeFoundIn(searched.apply(server));
     }
 
-    /** {@code RecoverMasterClusterFilters: "alias=ordres" finds no cluster that is known}. */
+    /** {@code RecoverMasterClusterFilters: "alias=ordres" matches no known cluster}. */
     public String sentence() {
-        return key + ": \"" + entry + "\" finds no " + finds + " that is known";
+        return key + ": \"" + entry + "\" matches no known " + finds;
     }
 }

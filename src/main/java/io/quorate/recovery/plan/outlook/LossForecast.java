@@ -29,12 +29,13 @@ record LossForecast(MaxLoss bound, String sentence) {
                     acknowledgements.risk());
         }
         String unreceived = acknowledgements.isWaiting()
-                ? "what no reachable replica has received by then: only " + usable + " of " + source.sourceClients()
+                ? "transactions that no reachable replica has received: only " + usable + " of "
+                        + source.sourceClients()
                         + " semi-sync clients are reachable replicas that can pass transactions on"
                 : acknowledgements.risk();
         List<String> more = new ArrayList<>(succession.losses());
         if (!nonDonors.isEmpty()) {
-            more.add("also what only " + Warnings.names(nonDonors) + " received");
+            more.add("also transactions that only " + Warnings.names(nonDonors) + " received");
         }
         return more.isEmpty()
                 ? new LossForecast(MaxLoss.UNRECEIVED, unreceived)

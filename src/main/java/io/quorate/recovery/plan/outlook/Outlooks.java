@@ -32,7 +32,7 @@ import java.util.Optional;
 /** Follows failures of one cluster, real and supposed ones, through everything that a recovery has to pass. */
 public final class Outlooks {
 
-    private static final String NOTHING_TO_DO = "nothing would be done in any case";
+    private static final String NOTHING_TO_DO = "no recovery would run in any case";
 
     private final Rules rules;
     private final Scene scene;
@@ -192,16 +192,16 @@ public final class Outlooks {
             return Check.pass(
                     Gate.KIND,
                     diagnosis.facts().isGroupMember()
-                            ? "its replication group elects another primary by itself, if most of it is left"
-                            : "nothing would have to be repaired",
+                            ? "Group Replication elects a new primary if a majority of members remains"
+                            : "no recovery would be needed",
                     "");
         }
         if (diagnosis.code() == DiagnosisCode.NO_PROBLEM && diagnosis.facts().isGroupMember()) {
             return Check.unknown(
                     Gate.KIND,
                     diagnosis.facts().isPrimary()
-                            ? "its replication group elects another primary by itself, if most of it is left"
-                            : "its replication group goes on without it, if most of it is left",
+                            ? "Group Replication elects a new primary if a majority of members remains"
+                            : "its replication group continues if a majority of members remains",
                     "");
         }
         String code = diagnosis.code().apiName();
@@ -211,13 +211,13 @@ public final class Outlooks {
         }
         boolean isDeadHead = !diagnosis.facts().isValid() && diagnosis.facts().isPrimary();
         return repair(diagnosis).isPresent()
-                ? Check.pass(Gate.KIND, code + " is repaired", "")
+                ? Check.pass(Gate.KIND, code + " has an automatic recovery", "")
                 : Check.fail(
                         Gate.KIND,
-                        code + " is not repaired: " + diagnosis.code().meaning(),
+                        code + " has no automatic recovery: " + diagnosis.code().meaning(),
                         "",
                         isDeadHead && !diagnosis.facts().replicaKeys().isEmpty()
-                                ? "if you know better: quorate-client force-master-failover " + diagnosis.key()
+                                ? "to override: quorate-client force-master-failover " + diagnosis.key()
                                 : "");
     }
 
@@ -225,11 +225,11 @@ public final class Outlooks {
     private static Check notKnownToBeDead(String code, ProbeFailure answer) {
         return Check.fail(
                 Gate.KIND,
-                code + " is not repaired: it is not known to be dead: " + answer.message(),
+                code + " is not recovered: the server is not known to be dead: " + answer.message(),
                 "",
                 answer.kind() == ProbeFailure.Kind.ACCESS_DENIED
-                        ? "give the nodes an account that it accepts (MySQLTopologyUser, CredentialSets), and"
-                                + " reload them (SIGHUP)"
+                        ? "configure an account that the server accepts (MySQLTopologyUser,"
+                                + " CredentialSets), and reload the nodes (SIGHUP)"
                         : "");
     }
 
@@ -249,8 +249,8 @@ public final class Outlooks {
                         verdict.reason(),
                         keys,
                         isSupposed
-                                ? "let its replicas replicate; one that is stopped notices nothing"
-                                : "if you know better: quorate-client "
+                                ? "start its replicas; a stopped replica cannot confirm a failure"
+                                : "to override: quorate-client "
                                         + (diagnosis.code().recovery().isPresent()
                                                 ? "recover "
                                                 : "force-master-failover ")
@@ -262,7 +262,7 @@ public final class Outlooks {
         Facts facts = diagnosis.facts();
         int all = facts.replicaKeys().size();
         return (all == 1 ? "its replica" : facts.witnessCount() + " of its " + all + " replicas")
-                + " would notice; asked for if it falls silent: "
+                + " would confirm the failure; required if it stops responding: "
                 + rules.analysis().confirmation().askedOfSilence(facts.answeringReplicas());
     }
 
@@ -271,10 +271,10 @@ public final class Outlooks {
         return diagnosis.isIgnored()
                 ? Check.fail(
                         Gate.IGNORED_HOST,
-                        "an entry of " + key + " names " + diagnosis.key().host(),
+                        "an entry of " + key + " matches " + diagnosis.key().host(),
                         key,
-                        "take the entry out on every node, and reload them (SIGHUP)")
-                : Check.pass(Gate.IGNORED_HOST, "no entry names it", key);
+                        "remove the entry on every node, and reload them (SIGHUP)")
+                : Check.pass(Gate.IGNORED_HOST, "no ignore filter matches", key);
     }
 
     private List<Check> gates(Diagnosis diagnosis, Topology topology) {
@@ -320,10 +320,10 @@ public final class Outlooks {
 
     private Check leader() {
         return scene.leader()
-                .map(node -> Check.pass(Gate.LEADER, node + " leads", ""))
+                .map(node -> Check.pass(Gate.LEADER, node + " is the leader", ""))
                 .orElseGet(() -> Check.fail(
                         Gate.LEADER,
-                        "no node is known to lead: a majority of them must reach each other",
+                        "no leader is known: a majority of the nodes must reach each other",
                         "RaftNodes",
                         "see which nodes are missing: quorate-client raft-members"));
     }
@@ -345,12 +345,14 @@ public final class Outlooks {
                 .toList();
         return lacking.isEmpty()
                 ? Check.pass(
-                        Gate.PRIVILEGES, "nothing is known to be missing on " + successor.get(), "MySQLTopologyUser")
+                        Gate.PRIVILEGES,
+                        "no privilege is known to be missing on " + successor.get(),
+                        "MySQLTopologyUser")
                 : Check.fail(
                         Gate.PRIVILEGES,
-                        "the nodes' account lacks " + String.join(", ", lacking) + " on " + successor.get(),
+                        "the topology account lacks " + String.join(", ", lacking) + " on " + successor.get(),
                         "MySQLTopologyUser",
-                        "GRANT " + String.join(", ", lacking) + " ON *.* to it, on the primary");
+                        "GRANT " + String.join(", ", lacking) + " ON *.* to that account on the primary");
     }
 
     private Check hooks(Diagnosis diagnosis) {
@@ -361,6 +363,6 @@ public final class Outlooks {
         return rules.hookTrouble()
                 .map(trouble -> Check.fail(
                         Gate.HOOKS, trouble, "ProcessesShellCommand", "install that shell, or name another one"))
-                .orElseGet(() -> Check.pass(Gate.HOOKS, "nothing keeps them from running", "ProcessesShellCommand"));
+                .orElseGet(() -> Check.pass(Gate.HOOKS, "no problem found with the hooks", "ProcessesShellCommand"));
     }
 }

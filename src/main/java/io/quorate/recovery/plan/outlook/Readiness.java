@@ -92,7 +92,9 @@ public record Readiness(
             boolean isOfItsDeath = head.get().isSupposed() && obstacle.get().gate() == Gate.KIND;
             return (isOfItsDeath ? "if " + head.get().server() + " died: " : "")
                     + obstacle.get().seen()
-                    + (more > 0 ? " (and " + more + (more == 1 ? " more gate is" : " more gates are") + " shut)" : "");
+                    + (more > 0
+                            ? " (and " + more + (more == 1 ? " more gate is" : " more gates are") + " blocking)"
+                            : "");
         }
         return head.get()
                 .succession()

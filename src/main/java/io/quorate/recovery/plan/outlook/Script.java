@@ -47,7 +47,7 @@ public record Script(Plan plan, Prediction prediction, List<String> notes) {
         List<String> notes = new ArrayList<>();
         plan.verdicts().stream().map(CandidateVerdict::describe).forEach(notes::add);
         notes.addAll(plan.lossNotes());
-        notes.add("what each replica has received is read when they are cut off, and may change the choice");
+        notes.add("the replicas' positions are read after their I/O threads stop, and may change the choice");
         return new Script(whole, prediction.leaving(plan.lost()), notes);
     }
 

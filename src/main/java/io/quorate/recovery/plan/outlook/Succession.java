@@ -65,7 +65,7 @@ public record Succession(
             case CO_PRIMARY -> ofHead(failure.ofCoPrimary(policy, recoveries), policy);
             case INTERMEDIATE_SOURCE -> ofSource(failure, new IntermediatePlanner(), policy, now);
             case GROUP_MEMBER -> ofSource(failure, new GroupMemberPlanner(), policy, now);
-            case SEMI_SYNC, WRITABILITY, TAKEOVER -> nobody("it keeps its place");
+            case SEMI_SYNC, WRITABILITY, TAKEOVER -> nobody("it is not replaced");
         };
     }
 
@@ -131,7 +131,7 @@ public record Succession(
                                 Gate.SUCCESSOR,
                                 "no replica of " + failure.failed() + " can be moved",
                                 "",
-                                "lift what keeps each replica where it is")),
+                                "resolve the reason given for each replica")),
                 first,
                 List.of(),
                 List.of(),

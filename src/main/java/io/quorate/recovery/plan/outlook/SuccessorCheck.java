@@ -26,7 +26,7 @@ final class SuccessorCheck {
     private SuccessorCheck() {}
 
     static Check passed(RecoveryPlan plan) {
-        return Check.pass(Gate.SUCCESSOR, plan.successor() + " can", "");
+        return Check.pass(Gate.SUCCESSOR, plan.successor() + " is eligible", "");
     }
 
     static Check predicted(RecoveryPlan plan, InFlightRisk inFlight, Topology topology, RecoveryPolicy policy) {
@@ -84,7 +84,7 @@ final class SuccessorCheck {
                             Gate.SUCCESSOR,
                             reason,
                             "FailMasterPromotionOnKnownLoss",
-                            "bring " + failure.failed() + " back; or let it be lost: quorate-client policy "
+                            "bring " + failure.failed() + " back, or accept the loss: quorate-client policy "
                                     + failure.topology().name() + " set refuseKnownLoss=false")
                     : Check.fail(Gate.SUCCESSOR, reason, "", "");
         }
@@ -96,8 +96,8 @@ final class SuccessorCheck {
                 reason + against(verdicts),
                 "",
                 verdicts.isEmpty()
-                        ? "let a replica answer and replicate"
-                        : "lift what speaks against one of the replicas");
+                        ? "make sure that a replica is reachable and replicating"
+                        : "resolve the reasons that exclude one of the replicas");
     }
 
     /** What speaks against each, where they are few enough to be read; else against the first. */

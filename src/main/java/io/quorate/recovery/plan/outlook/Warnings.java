@@ -62,7 +62,7 @@ final class Warnings {
         member.instance().ifPresent(instance -> {
             List<String> lacking = instance.hindrances().missingPrivileges();
             if (!lacking.isEmpty()) {
-                add(Kind.MISSING_PRIVILEGE, "the nodes' account lacks " + String.join(", ", lacking) + " on " + key);
+                add(Kind.MISSING_PRIVILEGE, "the topology account lacks " + String.join(", ", lacking) + " on " + key);
             }
             if (member.depth() > 0 && !member.isCoPrimary() && instance.group().isEmpty() && !instance.isReadOnly()) {
                 add(
@@ -123,8 +123,8 @@ final class Warnings {
             add(
                     Kind.FEW_WITNESSES,
                     "only " + answering + (answering == 1 ? " replica of " : " replicas of ") + outlook.server()
-                            + (answering == 1 ? " answers" : " answer") + ", and FailureConfirmationReplicas asks for "
-                            + wanted + ": " + (answering == 1 ? "its" : "their") + " word would be enough");
+                            + (answering == 1 ? " answers" : " answer") + ", and FailureConfirmationReplicas requires "
+                            + wanted + ": " + (answering == 1 ? "its" : "their") + " confirmation would be enough");
         }
     }
 
@@ -134,7 +134,7 @@ final class Warnings {
                 .filter(verdict -> !verdict.isChosen() && verdict.isBarred())
                 .toList();
         if (succession.candidates().size() - barred.size() == 1) {
-            add(Kind.LAST_CANDIDATE, "after " + successor + " nobody is left to be promoted" + reasons(barred));
+            add(Kind.LAST_CANDIDATE, "no promotion candidate is left after " + successor + reasons(barred));
         }
         addOfChoice(succession, successor);
         addOfLogs(outlook.server());
@@ -145,7 +145,8 @@ final class Warnings {
                 .filter(lag -> lag.isKnownToExceed(LATE))
                 .ifPresent(lag -> add(
                         Kind.SLOW_PROMOTION,
-                        successor + " lags by " + lag + ": nobody could write until it has applied what it received"));
+                        successor + " lags by " + lag
+                                + ": writes would be unavailable until it has applied its relay logs"));
         succession.losses().forEach(loss -> add(Kind.KNOWN_LOSS, loss));
         for (Map.Entry<InstanceKey, String> lost : succession.left().entrySet()) {
             add(Kind.LOST_REPLICA, lost.getKey() + " would not follow " + successor + ": " + lost.getValue());
@@ -187,7 +188,7 @@ final class Warnings {
             add(
                     Kind.NO_BINARY_LOG,
                     String.join(", ", silent) + (silent.size() == 1 ? " does" : " do")
-                            + " not log what is replicated: nobody can get from there what others lack");
+                            + " not log replicated transactions: other replicas cannot catch up from there");
         }
     }
 

@@ -82,7 +82,7 @@ final class Attempts {
                     reason(target, replica).ifPresent(why -> against.add("not below " + target + ": " + why)));
             all.put(replica, targets.isEmpty() ? whenNobody : String.join("; ", against));
         }
-        left.silent().forEach(key -> all.put(key, "it does not answer"));
+        left.silent().forEach(key -> all.put(key, "it is unreachable"));
         return all;
     }
 }

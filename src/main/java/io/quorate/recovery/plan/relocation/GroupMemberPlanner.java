@@ -29,7 +29,7 @@ public final class GroupMemberPlanner implements RelocationPlanner {
         Attempts attempts = new Attempts(left, before);
         return fit(left).stream()
                 .flatMap(target ->
-                        attempts.below(target, who, "a member of the same group that is online", false).stream())
+                        attempts.below(target, who, "an online member of the same replication group", false).stream())
                 .findFirst();
     }
 
@@ -70,7 +70,9 @@ public final class GroupMemberPlanner implements RelocationPlanner {
     @Override
     public Map<InstanceKey, String> reasons(Stranded left, List<Round> before) {
         return new Attempts(left, before)
-                .reasons(fit(left), "no other member of the group of " + left.failed() + " answers and is online");
+                .reasons(
+                        fit(left),
+                        "no other member of the replication group of " + left.failed() + " is reachable and online");
     }
 
     @Override

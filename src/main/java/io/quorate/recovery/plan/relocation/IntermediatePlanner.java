@@ -63,10 +63,7 @@ public final class IntermediatePlanner implements RelocationPlanner {
                 left,
                 siblings,
                 target -> attempts.below(
-                        target,
-                        List.of(key),
-                        nature(left, target) + "; it takes the place of " + left.failed(),
-                        true)));
+                        target, List.of(key), nature(left, target) + "; it replaces " + left.failed(), true)));
     }
 
     private static Optional<Round> belowHead(
@@ -77,7 +74,7 @@ public final class IntermediatePlanner implements RelocationPlanner {
                         .flatMap(round -> round.who().stream())
                         .filter(head -> !who.contains(head) && !left.givenUp().contains(head))
                         .toList(),
-                head -> attempts.below(head, who, "it has taken the place of their source", false));
+                head -> attempts.below(head, who, "it has replaced their source", false));
     }
 
     private static Optional<Round> elsewhere(
@@ -114,8 +111,8 @@ public final class IntermediatePlanner implements RelocationPlanner {
         return new Attempts(left, before)
                 .reasons(
                         targets,
-                        "neither the source of " + left.failed()
-                                + " answers, nor is any of its siblings fit to be a source" + siblings.unfitInWords());
+                        "the source of " + left.failed() + " is unreachable, and no sibling is eligible as a source"
+                                + siblings.unfitInWords());
     }
 
     @Override

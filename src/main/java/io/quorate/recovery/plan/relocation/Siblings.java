@@ -65,13 +65,13 @@ record Siblings(List<InstanceKey> near, List<InstanceKey> far, Map<InstanceKey, 
     private static Optional<String> reasonAgainst(Member sibling, Optional<Member> failed, Stranded left) {
         Optional<Instance> instance = sibling.instance().filter(i -> sibling.isLastCheckValid());
         if (instance.isEmpty()) {
-            return Optional.of("it does not answer");
+            return Optional.of("it is unreachable");
         }
         if (sibling.promotionRule() == PromotionRule.MUST_NOT) {
             return Optional.of("its promotion rule is must_not");
         }
         if (left.policy().mayNotLead().test(sibling.key())) {
-            return Optional.of("PromotionIgnoreHostnameFilters names it");
+            return Optional.of("it matches PromotionIgnoreHostnameFilters");
         }
         if (sibling.isSetAsideAt(left.now()) || sibling.annotations().isInMaintenanceAt(left.now())) {
             return Optional.of("it is downtimed or in maintenance");
@@ -100,7 +100,7 @@ record Siblings(List<InstanceKey> near, List<InstanceKey> far, Map<InstanceKey, 
     private static Optional<String> reasonAgainst(
             Member sibling, Instance instance, Optional<Instance> failed, Stranded left) {
         if (!instance.binaryLog().canFeedReplicas()) {
-            return Optional.of("it does not log what it replicates");
+            return Optional.of("it does not log replicated transactions");
         }
         if (!sibling.isReplicating()) {
             return Optional.of("it does not replicate");
@@ -109,14 +109,12 @@ record Siblings(List<InstanceKey> near, List<InstanceKey> far, Map<InstanceKey, 
             return Optional.of(Blockage.APPLIER_WAITING.describe());
         }
         if (!sibling.lagsAtMost(left.policy().thresholds().maintenanceLag())) {
-            return Optional.of("it lags too much, or does not tell (ReasonableMaintenanceReplicationLagSeconds)");
+            return Optional.of("its lag is too high or unknown (ReasonableMaintenanceReplicationLagSeconds)");
         }
         boolean isOfTheSameKind = failed.map(
                         f -> f.isBinlogServer() == instance.isBinlogServer() && isFiltered(f) == isFiltered(instance))
                 .orElse(true);
-        return isOfTheSameKind
-                ? Optional.empty()
-                : Optional.of("it has other replication filters, or is of another kind");
+        return isOfTheSameKind ? Optional.empty() : Optional.of("its replication filters or server type differ");
     }
 
     private static boolean isFiltered(Instance instance) {

@@ -62,19 +62,19 @@ final class PreFlight {
     private void checkWhoElseActs() {
         look.running()
                 .ifPresent(running ->
-                        obstacle(RefusalCode.RECOVERY_RUNNING, running, "wait until it is over, or acknowledge it"));
+                        obstacle(RefusalCode.RECOVERY_RUNNING, running, "wait for it to finish, or acknowledge it"));
         look.topology().members().stream()
                 .filter(member -> member.annotations().isInMaintenanceAt(look.now()))
                 .filter(this::isConcerned)
                 .forEach(member -> obstacle(
                         RefusalCode.LOCKED,
-                        member.key() + " is in maintenance, or another operation works on it",
-                        "end-maintenance it, or wait until that is over"));
+                        member.key() + " is in maintenance, or locked by another operation",
+                        "run end-maintenance, or wait for the operation to finish"));
         Optional<Downtime> downtime = pair.target().annotations().ownDowntimeAt(look.now());
         downtime.ifPresent(d -> obstacle(
                 RefusalCode.WRONG_STATE,
                 target.key() + " is downtimed until " + d.ends() + ": " + d.reason(),
-                "end-downtime it, or name another"));
+                "run end-downtime, or choose another target"));
     }
 
     private boolean isConcerned(Member member) {
@@ -87,18 +87,20 @@ final class PreFlight {
         PlannedChoice choice = new PlannedChoice(look.topology(), primary.key(), policy.recovery());
         choice.forbidding(target.key())
                 .forEach(why -> obstacle(
-                        RefusalCode.CANNOT_REPLICATE, target.key() + " may not be promoted: " + why, "name another"));
+                        RefusalCode.CANNOT_REPLICATE,
+                        target.key() + " may not be promoted: " + why,
+                        "choose another target"));
         choice.discouraging(target.key()).stream()
-                .filter(why -> target.configuredDelay().isZero() || !why.contains("delayed on purpose"))
+                .filter(why -> target.configuredDelay().isZero() || !why.contains("has a configured delay"))
                 .filter(why -> !target.gtid().hasErrant() || !why.contains("errant"))
-                .forEach(why -> notes.add(target.key() + " is taken although " + why));
+                .forEach(why -> notes.add(target.key() + " is accepted although " + why));
         if (!pair.link().isReplicating()) {
             obstacle(
                     RefusalCode.WRONG_STATE,
                     target.key() + " does not replicate: I/O thread "
                             + pair.link().ioThread() + ", SQL thread "
                             + pair.link().sqlThread(),
-                    "start-replica it");
+                    "run start-replica on it");
         }
 
         if (Stream.of(primary, target).anyMatch(i -> i.group().isPresent())) {
@@ -108,11 +110,11 @@ final class PreFlight {
                     "use group_replication_set_as_primary");
         }
         if (!target.isReadOnly()) {
-            notes.add(target.key() + " takes writes already");
+            notes.add(target.key() + " is already writable");
         }
         if (target.channels().size() > 1) {
             notes.add(target.key() + " has " + target.channels().size()
-                    + " channels; only the one from the primary is given up");
+                    + " channels; only the channel from the primary is removed");
         }
     }
 
@@ -122,8 +124,8 @@ final class PreFlight {
         if (!delay.isZero()) {
             obstacle(
                     RefusalCode.LAGS,
-                    target.key() + " is delayed on purpose by " + delay.toSeconds() + " s",
-                    "delay-replication it by 0 first");
+                    target.key() + " has a configured delay of " + delay.toSeconds() + " s",
+                    "set the delay to 0 with delay-replication first");
         } else if (pair.link().isReplicating() && !pair.target().lagsAtMost(limit)) {
             obstacle(
                     RefusalCode.LAGS,
@@ -140,13 +142,13 @@ final class PreFlight {
                 .forEach(why -> obstacle(
                         RefusalCode.CANNOT_REPLICATE,
                         primary.key() + " could not replicate from " + target.key() + ": " + why,
-                        "name another"));
+                        "choose another target"));
         if (target.gtid().hasErrant()) {
-            notes.add(target.key() + " has transactions that the primary never had, and that would reach all others: "
+            notes.add(target.key() + " has errant transactions that would replicate to all other servers: "
                     + target.gtid().errant().orElseThrow().toLine());
         }
         if (primary.isReadOnly()) {
-            notes.add(primary.key() + " is read-only already; " + target.key() + " will take writes");
+            notes.add(primary.key() + " is already read-only; " + target.key() + " will become writable");
         }
     }
 
@@ -159,8 +161,8 @@ final class PreFlight {
     private void checkAccount() {
         boolean isNew = primary.channels().isEmpty();
         if (isNew && !target.replicationCredentialsAvailable()) {
-            String what = "the account with which " + primary.key() + " is to replicate is not known: " + target.key()
-                    + " does not tell its own";
+            String what = "the replication account for " + primary.key() + " is unknown: it cannot be read from "
+                    + target.key();
             if (request.startsOldPrimary()) {
                 obstacle(
                         RefusalCode.WRONG_STATE,
@@ -175,8 +177,8 @@ final class PreFlight {
             obstacle(
                     RefusalCode.CANNOT_REPLICATE,
                     "the account '" + pair.link().user() + "' cannot replicate from " + target.key()
-                            + ": it is not there, or lacks REPLICATION SLAVE",
-                    "GRANT REPLICATION SLAVE to it there");
+                            + ": it does not exist, or lacks REPLICATION SLAVE",
+                    "GRANT REPLICATION SLAVE to the account on that server");
         }
     }
 
@@ -187,25 +189,25 @@ final class PreFlight {
                     RefusalCode.WRONG_STATE,
                     primary.key() + " waits for " + Amount.of(waits.waitForReplicas(), "acknowledgement") + " and has "
                             + Amount.of(waits.sourceClients(), "replica")
-                            + " to give any: closing it would wait for its commits",
-                    "enable-semi-sync-replica on more of them");
+                            + " with semi-sync: its pending commits would block setting read_only",
+                    "run enable-semi-sync-replica on more replicas");
         }
     }
 
     private void checkClient(BusyClient client) {
         String who = "connection " + client.connectionId() + " (" + client.account() + ")";
-        String kill = "wait for its end, or kill-query/" + primary.key().host() + "/"
-                + primary.key().port() + "/" + client.connectionId();
+        String kill = "wait for it to finish, or call kill-query/"
+                + primary.key().host() + "/" + primary.key().port() + "/" + client.connectionId();
         switch (client.work()) {
             case TABLE_LOCKS ->
                 obstacle(
                         RefusalCode.LOCKED,
-                        who + " holds table locks: closing " + primary.key() + " waits for it",
+                        who + " holds table locks, which block setting " + primary.key() + " read-only",
                         kill);
             case WRITES -> {
-                String what = who + " has been in a transaction with changes for "
-                        + client.since().toSeconds() + " s and runs a statement now, which closing " + primary.key()
-                        + " waits for";
+                String what = who + " has had a write transaction open for "
+                        + client.since().toSeconds() + " s and is running a statement, which blocks setting "
+                        + primary.key() + " read-only";
                 if (client.since().compareTo(policy.window()) >= 0) {
                     obstacle(RefusalCode.WRONG_STATE, what, kill);
                 } else {
@@ -213,7 +215,7 @@ final class PreFlight {
                 }
             }
             case IDLE_TRANSACTION ->
-                notes.add(who + " has changed something, and will not be able to commit it: idle in a transaction for "
+                notes.add(who + " has uncommitted changes and will not be able to commit: idle in a transaction for "
                         + client.since().toSeconds() + " s");
         }
     }

@@ -136,17 +136,17 @@ public final class Remainder {
 
     /** The target stays open: the primary is closed and goes below it, and so do those that hang below the primary. */
     public Plan forward() {
-        Plan plan = single("Close " + primary, new Step.SetReadOnly(primary, true, true, LIMIT));
+        Plan plan = single("Set " + primary + " read-only", new Step.SetReadOnly(primary, true, true, LIMIT));
         Optional<ReplicationChannel> link =
                 live(target).flatMap(Instance::channel).filter(c -> c.source().equals(primary));
         if (link.isPresent()) {
             plan = plan.then(catchingUp(link.get()))
                     .then(single(
-                            "Take " + target + " off " + primary,
+                            "Disconnect " + target + " from " + primary,
                             new Step.StopReplication(target, link.get().name(), Step.Threads.BOTH)))
                     .then(attaching(Optional.of(link.get())))
                     .then(single(
-                            "Let " + target + " forget its source",
+                            "Reset replication on " + target,
                             new Step.ResetReplication(target, link.get().name())));
         } else {
             plan = plan.then(attaching(Optional.empty()));
@@ -185,7 +185,7 @@ public final class Remainder {
     private Plan catchingUp(ReplicationChannel link) {
         return live(primary).isPresent() && link.usesGtid()
                 ? Plan.of(Stage.of(
-                        "Let " + target + " execute the rest",
+                        "Apply the remaining transactions on " + target,
                         Strand.of(
                                 primary,
                                 IfItFails.NOTE,
@@ -221,7 +221,7 @@ public final class Remainder {
 
     /** Before anything else is put back. */
     public Plan reopening() {
-        return single("Let " + primary + " take writes again", new Step.SetReadOnly(primary, false, false, LIMIT));
+        return single("Make " + primary + " writable again", new Step.SetReadOnly(primary, false, false, LIMIT));
     }
 
     /** The target follows the primary again, and so do those that were moved below the target. */
@@ -231,7 +231,7 @@ public final class Remainder {
                 live(target).flatMap(Instance::channel).filter(c -> c.source().equals(primary));
         if (link.isPresent()) {
             plan = plan.then(single(
-                    "Let " + target + " replicate as before",
+                    "Restore replication on " + target,
                     new Step.StartReplication(target, link.get().name(), Step.Threads.BOTH)));
         }
         List<InstanceKey> below = fresh.replicasOf(target).stream()

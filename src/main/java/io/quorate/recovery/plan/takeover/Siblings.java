@@ -92,7 +92,7 @@ final class Siblings {
                     refusal.code() == RefusalCode.TOO_COMPLEX ? RefusalCode.TOO_COMPLEX : RefusalCode.CANNOT_REPLICATE,
                     sibling.key() + " cannot be placed below " + pair.target().key() + ": " + refusal.reason(),
                     (refusal.remedy().isEmpty() ? "" : refusal.remedy() + ", or ")
-                            + "begin-downtime it to leave it behind"));
+                            + "run begin-downtime on it to leave it behind"));
         }
     }
 
@@ -108,8 +108,8 @@ final class Siblings {
         return late.isEmpty()
                 ? Plan.NOTHING
                 : stage(
-                        "Place those below " + pair.target().key() + " that "
-                                + pair.primary().key() + " waited for",
+                        "Place the semi-sync replicas of " + pair.primary().key() + " below "
+                                + pair.target().key(),
                         late);
     }
 

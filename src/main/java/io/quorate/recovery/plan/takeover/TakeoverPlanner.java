@@ -65,7 +65,7 @@ public final class TakeoverPlanner {
                 .map(other -> new Refusal(
                         RefusalCode.GROUP_MEMBER,
                         primary.key() + " is in a replication group with " + other + ", which elects its own primary",
-                        "group_replication_set_as_primary, called on a member, makes another one the primary"));
+                        "call group_replication_set_as_primary on a member to change the primary"));
     }
 
     private static Optional<Refusal> toSilent(Member primary) {
@@ -73,7 +73,7 @@ public final class TakeoverPlanner {
                 ? Optional.empty()
                 : Optional.of(new Refusal(
                         RefusalCode.UNREACHABLE,
-                        primary.key() + " does not answer: a planned takeover needs a primary that lives",
+                        primary.key() + " is unreachable: a planned takeover needs a running primary",
                         "recover it, or use force-master-failover"));
     }
 
@@ -102,7 +102,9 @@ public final class TakeoverPlanner {
         return chosen.unless(c -> topology.member(c.key())
                 .filter(m -> !m.isLastCheckValid())
                 .map(m -> new Refusal(
-                        RefusalCode.UNREACHABLE, m.key() + " does not answer", "name another, or look at it")));
+                        RefusalCode.UNREACHABLE,
+                        m.key() + " is unreachable",
+                        "check that server, or choose another target")));
     }
 
     private static Checked<Chosen> designated(InstanceKey wanted, InstanceKey primary, List<InstanceKey> replicas) {
@@ -111,7 +113,7 @@ public final class TakeoverPlanner {
                     RefusalCode.BAD_ARGUMENT, wanted + " is the primary already", "name one of " + replicas));
         }
         return replicas.contains(wanted)
-                ? Checked.of(new Chosen(wanted, "an operator asked for " + wanted))
+                ? Checked.of(new Chosen(wanted, "an operator requested " + wanted))
                 : Checked.refused(new Refusal(
                         RefusalCode.BAD_ARGUMENT,
                         wanted + " must be directly replicating from the master " + primary + ", whose replicas are "
@@ -122,14 +124,14 @@ public final class TakeoverPlanner {
     private Checked<Chosen> best(Topology topology, InstanceKey primary) {
         PlannedChoice choice = new PlannedChoice(topology, primary, policy.recovery());
         return choice.best()
-                .map(key -> Checked.of(new Chosen(key, key + " is the best replica by promotion rule and place")))
+                .map(key -> Checked.of(new Chosen(key, key + " is the best replica by promotion rule and location")))
                 .orElseGet(() -> Checked.refused(new Refusal(
                         RefusalCode.NOBODY,
                         "no replica of " + primary + " may be promoted: "
                                 + choice.refused().stream()
                                         .map(CandidateVerdict::describe)
                                         .collect(Collectors.joining("; ")),
-                        "name one, which overrides what can be overridden")));
+                        "name a target explicitly to override the optional checks")));
     }
 
     /** The plan, from what was seen of the two since they were chosen. */

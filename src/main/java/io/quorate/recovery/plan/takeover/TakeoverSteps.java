@@ -53,7 +53,7 @@ public final class TakeoverSteps {
 
     Plan closing(Duration limit) {
         return vital(
-                "Close " + primary.key() + " for writes",
+                "Set " + primary.key() + " read-only",
                 primary.key(),
                 new Step.SetReadOnly(primary.key(), true, true, limit),
                 new Step.ReadPositions(primary.key()));
@@ -61,14 +61,14 @@ public final class TakeoverSteps {
 
     Plan catchingUp(GtidSet all, Duration limit) {
         return vital(
-                "Let " + target.key() + " execute the rest",
+                "Apply the remaining transactions on " + target.key(),
                 target.key(),
                 new Step.AwaitExecuted(target.key(), all, limit));
     }
 
     Plan catchingUp(BinlogCoordinates end, Duration limit) {
         return vital(
-                "Let " + target.key() + " execute the rest",
+                "Apply the remaining transactions on " + target.key(),
                 target.key(),
                 new Step.StopReplication(target.key(), link.name(), Step.Threads.BOTH),
                 new Step.RunUntil(target.key(), link.name(), new Position.At(end), limit),
@@ -79,11 +79,11 @@ public final class TakeoverSteps {
     Plan waiting() {
         return link.usesGtid()
                 ? vital(
-                        "Let " + target.key() + " execute the rest",
+                        "Apply the remaining transactions on " + target.key(),
                         primary.key(),
                         new Step.AwaitSource(primary.key(), target.key(), policy.window()))
                 : vital(
-                        "Let " + target.key() + " execute the rest",
+                        "Apply the remaining transactions on " + target.key(),
                         target.key(),
                         new Step.StopReplication(target.key(), link.name(), Step.Threads.BOTH),
                         new Step.RunUntil(
@@ -99,7 +99,7 @@ public final class TakeoverSteps {
         }
         steps.add(new Step.SetReadOnly(target.key(), false, false, OPEN_LIMIT));
         return Plan.of(
-                Stage.of("Let " + target.key() + " take writes", new Strand(target.key(), IfItFails.ABORT, steps)));
+                Stage.of("Make " + target.key() + " writable", new Strand(target.key(), IfItFails.ABORT, steps)));
     }
 
     private Step configuring(SemiSyncSettings settings) {
@@ -117,7 +117,7 @@ public final class TakeoverSteps {
         return primary.isReadOnly()
                 ? Plan.NOTHING
                 : Plan.of(Stage.of(
-                        "Let " + primary.key() + " take writes again",
+                        "Make " + primary.key() + " writable again",
                         Strand.of(
                                 primary.key(),
                                 IfItFails.NOTE,
@@ -133,13 +133,13 @@ public final class TakeoverSteps {
         if (role.semiSyncSettings().isPresent()) {
             steps.add(configuring(SemiSyncSettings.of(target.semiSync())));
         }
-        return Plan.of(Stage.of(
-                "Let " + target.key() + " replicate as before", new Strand(target.key(), IfItFails.NOTE, steps)));
+        return Plan.of(
+                Stage.of("Restore replication on " + target.key(), new Strand(target.key(), IfItFails.NOTE, steps)));
     }
 
     Plan freeing() {
         return noted(
-                "Take " + target.key() + " off " + primary.key(),
+                "Disconnect " + target.key() + " from " + primary.key(),
                 target.key(),
                 new Step.StopReplication(target.key(), link.name(), Step.Threads.BOTH));
     }
@@ -159,7 +159,7 @@ public final class TakeoverSteps {
     /** Best effort; from here on the target knows no account for replication any more. */
     Plan forgetting() {
         return Plan.of(Stage.of(
-                "Let " + target.key() + " forget its source",
+                "Reset replication on " + target.key(),
                 Strand.of(target.key(), IfItFails.NOTE, new Step.ResetReplication(target.key(), link.name()))));
     }
 

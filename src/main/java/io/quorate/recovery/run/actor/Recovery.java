@@ -159,8 +159,7 @@ public final class Recovery {
     private Behavior<Command> register() {
         Optional<RecoveryKind> kind = assignment.kind();
         if (kind.isEmpty()) {
-            return notAttempted(
-                    "there is nothing to be done about " + assignment.failure().analysis());
+            return notAttempted("no recovery exists for " + assignment.failure().analysis());
         }
         List<Check> gates = gates(kind.get());
         Optional<String> objection = RecoveryGate.Answer.of(gates).objection();
@@ -238,13 +237,13 @@ public final class Recovery {
 
     private Behavior<Command> prepare(List<Check> gates) {
         place.openJournal();
-        place.record("recovery " + assignment.uid() + " begins on " + with.node()
+        place.record("recovery " + assignment.uid() + " started on " + with.node()
                 + assignment
                         .predecessor()
-                        .map(former -> " in place of " + former.uid() + ", broken off on " + former.node())
+                        .map(former -> ", resuming " + former.uid() + ", interrupted on " + former.node())
                         .orElse(""));
         if (!assignment.isForced()) {
-            place.record("let through: "
+            place.record("checks passed: "
                     + gates.stream()
                             .filter(check -> !check.setBy().isEmpty())
                             .map(Check::seen)
@@ -350,11 +349,11 @@ public final class Recovery {
         RecoveryRecord.Result result = repaired.failing(failures);
         place.recordSinceBegun(
                 result.successor().isEmpty()
-                        ? "the recovery ends without a successor"
+                        ? "recovery finished without a successor"
                         : failures.isEmpty()
-                                ? "the recovery ends"
-                                : "the recovery ends, and counts as failed since hooks after it did"
-                                        + " (FailRecoveryOnFailedPostFailoverProcesses)");
+                                ? "recovery finished"
+                                : "recovery finished, but is marked as failed because a post-failover hook"
+                                        + " failed (FailRecoveryOnFailedPostFailoverProcesses)");
         if (!assignment.skipsHooks()) {
             place.agree(List.of(new SettleHooks(assignment.uid(), failures)));
         }

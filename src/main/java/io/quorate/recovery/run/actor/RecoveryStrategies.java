@@ -27,7 +27,7 @@ final class RecoveryStrategies {
             case SEMI_SYNC, WRITABILITY, TAKEOVER ->
                 Adjustment.of(kind, place.assignment().failure(), place.policy())
                         .map(adjustment -> new Adjusting(place, adjustment))
-                        .orElseThrow(() -> new IllegalArgumentException("no failure is of the kind " + kind));
+                        .orElseThrow(() -> new IllegalArgumentException("no recovery strategy for " + kind));
         };
     }
 

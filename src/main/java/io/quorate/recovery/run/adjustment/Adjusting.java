@@ -83,10 +83,10 @@ public final class Adjusting implements Repair {
 
     private Repaired result(PlanReport report, Topology seen) {
         if (report.fenced().isPresent()) {
-            return new Repaired(failed("broken off: " + report.fenced().get()), report.fenced());
+            return new Repaired(failed("interrupted: " + report.fenced().get()), report.fenced());
         }
         if (!report.isDone()) {
-            return new Repaired(failed("not all was done; " + primary + " may be as it was"), Optional.empty());
+            return new Repaired(failed("some steps failed; " + primary + " may be unchanged"), Optional.empty());
         }
         Optional<Instance> instance = seen.member(primary).flatMap(Member::instance);
         return new Repaired(

@@ -117,7 +117,7 @@ public final class Relocation implements Repair {
 
     private CompletionStage<Repaired> sighting(Stranded seen, boolean answers) {
         Optional<String> back = answers
-                ? Optional.of(diagnosed.failed() + " answers again")
+                ? Optional.of(diagnosed.failed() + " is reachable again")
                 : seen.reconnectedSince(diagnosed)
                         .map(replica -> replica + " is connected to " + diagnosed.failed() + " again");
         return back.map(this::leaveAlone).orElseGet(() -> begin(seen));
@@ -172,7 +172,7 @@ public final class Relocation implements Repair {
         if (moves.successor().isPresent()) {
             left.topology().replicasOf(left.failed()).stream()
                     .filter(replica -> left.silent().contains(replica.key()) && ReplicaMoves.isHung(replica))
-                    .forEach(replica -> all.put(replica.key(), "it does not answer"));
+                    .forEach(replica -> all.put(replica.key(), "it is unreachable"));
         }
         return mover.retryLater(all);
     }
@@ -228,7 +228,7 @@ public final class Relocation implements Repair {
     private void noteReasons(Stranded left) {
         Map<InstanceKey, String> reasons = planner.reasons(left, moves.rounds());
         reasons.forEach((key, why) -> {
-            String sentence = why.isEmpty() ? "it was tried in vain" : why;
+            String sentence = why.isEmpty() ? "every attempt failed" : why;
             progress.lose(key, sentence);
             place.record("left where it is: " + key + ": " + sentence);
             if (!left.silent().contains(key)) {
@@ -237,7 +237,7 @@ public final class Relocation implements Repair {
         });
         left.givenUp().stream()
                 .filter(key -> !pending.containsKey(key))
-                .forEach(key -> progress.lose(key, "it was left half-way"));
+                .forEach(key -> progress.lose(key, "its move was interrupted"));
     }
 
     private String aliasOf(InstanceKey key) {
@@ -250,7 +250,7 @@ public final class Relocation implements Repair {
     }
 
     private CompletionStage<Repaired> fenced(String reason) {
-        return CompletableFuture.completedFuture(new Repaired(failed("broken off: " + reason), Optional.of(reason)));
+        return CompletableFuture.completedFuture(new Repaired(failed("interrupted: " + reason), Optional.of(reason)));
     }
 
     private static CompletionStage<Repaired> ended(RecoveryRecord.Result result) {

@@ -32,7 +32,7 @@ record Standing(Topology topology, InstanceKey failed) {
         }
         return strands.isEmpty()
                 ? Plan.NOTHING
-                : Plan.of(new Stage("Start the replicas that were moved and stand still", strands));
+                : Plan.of(new Stage("Start the replicas that were repointed and are still stopped", strands));
     }
 
     /** Those that need no help any more. */

@@ -51,13 +51,13 @@ final class Completion implements Work {
     @Override
     public CompletionStage<Done> carryOut() {
         if (broken.undertaking().isEmpty()) {
-            return ended(failed("the takeover was broken off before it changed anything"));
+            return ended(failed("the takeover was interrupted before it changed anything"));
         }
         return inherit()
                 .thenCompose(objection -> objection
-                        .map(reason -> ended(failed("broken off: " + reason), Optional.of(reason)))
+                        .map(reason -> ended(failed("interrupted: " + reason), Optional.of(reason)))
                         .orElseGet(() -> look(new Deadline(LOOKS_WITHIN))))
-                .exceptionally(failure -> new Done(failed("an error of this program: " + failure), Optional.empty()));
+                .exceptionally(failure -> new Done(failed("internal error: " + failure), Optional.empty()));
     }
 
     /** Should this node be gone too before it is done, the next one has to know what is under way. */
@@ -70,7 +70,7 @@ final class Completion implements Work {
                         broken.undertaking().orElseThrow()))
                 .handle((outcome, error) -> error == null
                         ? outcome.fold(id -> Optional.<String>empty(), Optional::of)
-                        : Optional.of("the group could not be told: " + error.getMessage()));
+                        : Optional.of("failed to store the takeover's progress: " + error.getMessage()));
     }
 
     private CompletionStage<Done> look(Deadline patience) {
@@ -83,8 +83,8 @@ final class Completion implements Work {
                 case TARGET_IS_SILENT ->
                     patience.isOver()
                             ? ended(failed(
-                                    rest.target() + " does not tell whether it takes writes, so that " + rest.primary()
-                                            + " is left as it is: look at both, and set-writeable one of them"))
+                                    "cannot determine whether " + rest.target() + " is writable, so " + rest.primary()
+                                            + " is left unchanged: check both, and run set-writeable on one of them"))
                             : again(patience);
             };
         });
@@ -98,7 +98,7 @@ final class Completion implements Work {
     }
 
     private CompletionStage<Done> forward(Remainder rest) {
-        place.record(rest.target() + " takes writes already; what is left is done");
+        place.record(rest.target() + " is already writable; resuming the remaining steps");
         place.agree(new Aftermath(place.assignment(), place.policy()).ofExchange(rest.target(), place.with()));
         if (rest.leavesPrimaryDetached()) {
             ledger.error(rest.primary() + " does not replicate: without GTIDs its position in the binary log of "
@@ -116,14 +116,14 @@ final class Completion implements Work {
     }
 
     private CompletionStage<Done> back(Remainder rest) {
-        place.record(rest.target() + " takes no writes: " + rest.primary() + " stays the primary");
+        place.record(rest.target() + " is read-only: " + rest.primary() + " stays the primary");
         return Insistence.on(() -> place.run(rest.reopening()))
                 .thenCompose(opened -> run(rest.back()).thenApply(opened::then))
                 .thenApply(report -> new Done(
-                        failed("the takeover was broken off before " + rest.target() + " took writes; "
+                        failed("the takeover was interrupted before " + rest.target() + " became writable; "
                                 + (report.failures().isEmpty()
-                                        ? rest.primary() + " takes writes again"
-                                        : "not all could be put back")),
+                                        ? rest.primary() + " is writable again"
+                                        : "the rollback is incomplete")),
                         report.fenced()));
     }
 

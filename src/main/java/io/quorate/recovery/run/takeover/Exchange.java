@@ -65,7 +65,7 @@ final class Exchange implements Work {
         plan.notes().forEach(place::record);
         return undertake()
                 .thenCompose(objection -> objection.map(this::fenced).orElseGet(this::gather))
-                .exceptionally(failure -> new Done(failed("an error of this program: " + failure), Optional.empty()));
+                .exceptionally(failure -> new Done(failed("internal error: " + failure), Optional.empty()));
     }
 
     @Override
@@ -76,7 +76,7 @@ final class Exchange implements Work {
     }
 
     private CompletionStage<Done> fenced(String reason) {
-        return CompletableFuture.completedFuture(new Done(failed("broken off: " + reason), Optional.of(reason)));
+        return CompletableFuture.completedFuture(new Done(failed("interrupted: " + reason), Optional.of(reason)));
     }
 
     private CompletionStage<Done> ended(RecoveryRecord.Result result) {
@@ -91,7 +91,7 @@ final class Exchange implements Work {
                         place.assignment().uid(), place.tenure().epoch(), undertaking))
                 .handle((outcome, error) -> error == null
                         ? outcome.fold(id -> Optional.<String>empty(), Optional::of)
-                        : Optional.of("the group could not be told what comes next: " + error.getMessage()));
+                        : Optional.of("failed to store the next recovery phase: " + error.getMessage()));
     }
 
     private CompletionStage<Done> gather() {
@@ -151,7 +151,7 @@ final class Exchange implements Work {
     // ---- from here on there is no way back
 
     private CompletionStage<Done> settle(Window.Opened opened) {
-        place.record(plan.target() + " takes writes; nobody could write for "
+        place.record(plan.target() + " is writable; writes were unavailable for "
                 + opened.closed().toMillis() + " ms");
         place.agree(new Aftermath(place.assignment(), place.policy()).ofExchange(plan.target(), place.with()));
         CompletionStage<BinlogCoordinates> coordinates = place.endOfLog(plan.target());

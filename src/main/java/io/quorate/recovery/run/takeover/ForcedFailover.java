@@ -132,7 +132,7 @@ final class ForcedFailover {
                 order.known(),
                 order.clusterAlias(),
                 order.clusterDomain(),
-                "an operator says that " + head + " is to be replaced",
+                "an operator requested the failover of " + head,
                 order.command());
         return Assignment.forced(uid, summary, RecoveryKind.PRIMARY, order.known(), order.designated(), false);
     }

@@ -67,21 +67,21 @@ final class Rehearsal {
             Duration took;
             do {
                 if (patience.isOver()) {
-                    return Optional.of(plan.target() + " does not keep up: it has not executed within "
-                            + policy.window().toMillis() + " ms what " + plan.primary() + " had, for "
-                            + patience.limit().toSeconds() + " s on end");
+                    return Optional.of(plan.target() + " cannot keep up: for "
+                            + patience.limit().toSeconds() + " s it has failed to catch up with " + plan.primary()
+                            + " within " + policy.window().toMillis() + " ms");
                 }
                 took = round(patience.left());
             } while (took.compareTo(policy.window().dividedBy(2)) > 0);
-            place.record(plan.target() + " executes what " + plan.primary() + " has within " + took.toMillis() + " ms");
+            place.record(plan.target() + " catches up with " + plan.primary() + " within " + took.toMillis() + " ms");
         } catch (ServerException e) {
             return Optional.of(String.valueOf(e.getMessage()));
         }
         return scout.busy(plan.primary()).stream()
                 .filter(this::isInTheWay)
                 .findFirst()
-                .map(client -> "connection " + client.connectionId() + " (" + client.account() + ") keeps "
-                        + plan.primary() + " from being closed: " + client.work());
+                .map(client -> "connection " + client.connectionId() + " (" + client.account() + ") blocks setting "
+                        + plan.primary() + " read-only: " + client.work());
     }
 
     /** Long hooks may have run, or another takeover. */
@@ -98,13 +98,14 @@ final class Rehearsal {
         Instance planned = plan.pair().oldPrimary();
         ReplicationStatus now = place.lines().to(plan.primary()).readStatus();
         if (now.isReadOnly() != planned.isReadOnly()) {
-            return Optional.of(plan.primary() + (now.isReadOnly() ? " was closed" : " was opened") + " meanwhile");
+            return Optional.of(
+                    plan.primary() + (now.isReadOnly() ? " became read-only" : " became writable") + " meanwhile");
         }
         Set<InstanceKey> before = sources(planned.channels());
         return sources(now.channels()).stream()
                 .filter(source -> !before.contains(source))
                 .findFirst()
-                .map(source -> plan.primary() + " replicates from " + source + " since");
+                .map(source -> plan.primary() + " now replicates from " + source);
     }
 
     private static Set<InstanceKey> sources(Collection<ReplicationChannel> channels) {

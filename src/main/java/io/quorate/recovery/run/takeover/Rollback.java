@@ -77,11 +77,11 @@ final class Rollback {
 
     private String told(String reason, PlanReport report) {
         if (!report.failures().isEmpty()) {
-            return reason + "; and " + plan.primary() + " COULD NOT BE OPENED AGAIN: "
-                    + report.failures().get(0).stateLeft() + ": set-writeable it";
+            return reason + "; and " + plan.primary() + " COULD NOT BE MADE WRITABLE AGAIN: "
+                    + report.failures().get(0).stateLeft() + ": run set-writeable on it";
         }
-        String sentence = plan.primary() + " takes writes again, after "
-                + window.elapsed().toMillis() + " ms";
+        String sentence =
+                plan.primary() + " is writable again after " + window.elapsed().toMillis() + " ms";
         place.record(sentence);
         return reason + "; " + sentence;
     }

@@ -152,10 +152,10 @@ final class Takeover {
 
     private Behavior<Command> begin() {
         place.openJournal();
-        place.record("takeover " + assignment.uid() + " begins on " + with.node() + ": "
+        place.record("takeover " + assignment.uid() + " started on " + with.node() + ": "
                 + assignment.failure().description()
                 + job.predecessor()
-                        .map(former -> ", in place of " + former.uid() + ", broken off on " + former.node())
+                        .map(former -> ", resuming " + former.uid() + ", interrupted on " + former.node())
                         .orElse(""));
         Work work = job.begin(place);
         // Nobody can veto what is half done.
@@ -218,7 +218,7 @@ final class Takeover {
     private Behavior<Command> goOn(TakeoverReport ended) {
         Optional<RecoveryRecord> own =
                 log.state().recoveries().recovery(assignment.uid()).filter(RecoveryRecord::isRunning);
-        own.ifPresent(record -> place.record("this node leads again, and does what is left"));
+        own.ifPresent(record -> place.record("this node is the leader again; resuming the remaining steps"));
         return own.map(record -> work(job.remainder(place, record))).orElseGet(() -> stop(ended));
     }
 
@@ -271,11 +271,11 @@ final class Takeover {
         RecoveryRecord.Result result = worked.failing(failures);
         place.recordSinceBegun(
                 result.successor().isEmpty()
-                        ? "the takeover ends without a new primary"
+                        ? "takeover finished without a new primary"
                         : failures.isEmpty()
-                                ? "the takeover ends"
-                                : "the takeover ends, and counts as failed since hooks after it did"
-                                        + " (FailRecoveryOnFailedPostFailoverProcesses)");
+                                ? "takeover finished"
+                                : "takeover finished, but is marked as failed because a post-failover hook"
+                                        + " failed (FailRecoveryOnFailedPostFailoverProcesses)");
         List<Change> settled = new ArrayList<>();
         if (!points(worked).isEmpty()) {
             settled.add(new SettleHooks(assignment.uid(), failures));

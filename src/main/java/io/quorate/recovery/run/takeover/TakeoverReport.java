@@ -20,7 +20,7 @@ public sealed interface TakeoverReport {
             return new Refused(List.of(new Refusal(
                     RefusalCode.TOPOLOGY_CHANGED,
                     "the cluster has changed since that plan was shown; now it would be plan " + now.planId(),
-                    "ask for a new dry run")));
+                    "repeat the dry run")));
         }
     }
 

@@ -111,7 +111,7 @@ public final class Takeovers extends AbstractBehavior<Takeovers.Command> {
         broke.lines().close();
         broke.replyTo()
                 .tell(new TakeoverReport.Refused(List.of(Refusal.of(
-                        RefusalCode.UNREACHABLE, "nothing was changed, an error of this program: " + broke.reason()))));
+                        RefusalCode.UNREACHABLE, "nothing was changed; internal error: " + broke.reason()))));
         return this;
     }
 
@@ -156,7 +156,8 @@ public final class Takeovers extends AbstractBehavior<Takeovers.Command> {
                 plan.notes().stream().filter(note -> !reasons.contains(note)).toList();
         return PlanPreview.of(
                 plan.target() + " takes over from " + plan.primary() + " (" + String.join("; ", reasons)
-                        + "); nobody can write for at most " + plan.window().toMillis() + " ms",
+                        + "); writes are unavailable for at most "
+                        + plan.window().toMillis() + " ms",
                 plan.whole(),
                 explored.findings().topology(),
                 plan.prediction(),

@@ -70,7 +70,8 @@ final class Window {
     record Stuck(String reason) implements Outcome {}
 
     CompletionStage<Outcome> pass() {
-        place.record("writes stop: " + plan.primary() + " is closed, for at most " + limit.toMillis() + " ms");
+        place.record(
+                "stopping writes: " + plan.primary() + " is set read-only for at most " + limit.toMillis() + " ms");
         Deadline deadline = new Deadline(limit);
         return place.run(plan.closing(limit)).thenCompose(report -> {
             ledger.took(report);
@@ -88,7 +89,7 @@ final class Window {
                 .orElseGet(() -> endOfLog(plan.primary())
                         .thenCompose(end -> end.map(at -> place.run(plan.catchingUp(at, deadline.left())))
                                 .orElseThrow(() -> new IllegalStateException(
-                                        "it is not known where the log of " + plan.primary() + " ends"))))
+                                        "the binlog coordinates of " + plan.primary() + " are unknown"))))
                 .thenCompose(report -> {
                     ledger.took(report);
                     return report.abortedAt()
@@ -119,9 +120,9 @@ final class Window {
                 .orTimeout(ANSWER.toMillis(), TimeUnit.MILLISECONDS)
                 .thenCompose(now -> now.filter(set -> !all.get().contains(set))
                         .map(set -> rollBack(
-                                plan.primary() + " is read-only and written to nevertheless, by an account that"
-                                        + " read_only does not stop (READ ONLY ADMIN): it has "
-                                        + set.subtract(all.get()).toLine() + " since",
+                                plan.primary() + " is read-only, but an account exempt from read_only (READ ONLY ADMIN)"
+                                        + " has since written "
+                                        + set.subtract(all.get()).toLine(),
                                 deadline,
                                 nothing()))
                         .orElseGet(() -> open(all, deadline)));
@@ -146,7 +147,9 @@ final class Window {
                         deadline,
                         nothing());
             }
-            StepGuard inTime = () -> deadline.isOver() ? Optional.of("the window is over") : Optional.empty();
+            StepGuard inTime = () -> deadline.isOver()
+                    ? Optional.of("the time limit for stopping writes has expired")
+                    : Optional.empty();
             return place.run(plan.opening(), place.tenure().and(inTime)).thenCompose(report -> {
                 ledger.took(report);
                 Opened opened = new Opened(deadline.elapsed(), all, logEnd);
@@ -171,9 +174,9 @@ final class Window {
                                 ? CompletableFuture.<Outcome>completedFuture(
                                         new Opened(deadline.elapsed(), opened.all(), opened.logEnd()))
                                 : rollBack(aborted.stateLeft(), deadline, report))
-                        .orElseGet(() -> CompletableFuture.completedFuture(new Stuck(aborted.stateLeft() + "; "
-                                + plan.target() + " does not tell whether it takes writes, so that " + plan.primary()
-                                + " stays closed: look at both, and set-writeable one of them"))));
+                        .orElseGet(() -> CompletableFuture.completedFuture(new Stuck(aborted.stateLeft()
+                                + "; cannot determine whether " + plan.target() + " is writable, so " + plan.primary()
+                                + " stays read-only: check both, and run set-writeable on one of them"))));
     }
 
     /** Empty when it does not tell for long. */

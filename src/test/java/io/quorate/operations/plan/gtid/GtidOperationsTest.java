@@ -50,10 +50,10 @@ class GtidOperationsTest {
         assertThat(steps(plan(ERRANT, new ForgetErrant(key("db2")))))
                 .containsExactly(
                         "db2: stop replication",
-                        "db2: delete its binary logs and forget " + DB2 + ":1-3",
+                        "db2: reset its binary logs and remove " + DB2 + ":1-3 from gtid_executed",
                         "db2: start replication");
         assertThat(steps(plan("db1 gtid=1-1000\n+ db2 gtid=1-990,db2:1-3 stopped", new ForgetErrant(key("db2")))))
-                .containsExactly("db2: delete its binary logs and forget " + DB2 + ":1-3");
+                .containsExactly("db2: reset its binary logs and remove " + DB2 + ":1-3 from gtid_executed");
     }
 
     @Test
@@ -88,14 +88,15 @@ class GtidOperationsTest {
     void whatAnAncestorWroteIsNotErrant() {
         String chain = "db1 gtid=1-1000\n+ db2 gtid=1-990,db2:1-3\n  + db3 gtid=1-995,db2:1-4,db3:7";
         assertThat(steps(plan(chain, new ForgetErrant(key("db3")))))
-                .contains("db3: delete its binary logs and forget 00000000-0000-0000-0000-000000000003:7");
+                .contains("db3: reset its binary logs and remove 00000000-0000-0000-0000-000000000003:7"
+                        + " from gtid_executed");
     }
 
     @Test
     void restoresOnlyAServerThatCountsNothing() {
         OracleGtidSet kept = OracleGtidSet.parse(DB2 + ":1-3");
         assertThat(steps(plan("db1\n+ db2 gtid=none stopped", new RestoreHistory(key("db2"), kept))))
-                .containsExactly("db2: count as executed " + DB2 + ":1-3", "db2: start replication");
+                .containsExactly("db2: set gtid_purged to " + DB2 + ":1-3", "db2: start replication");
         assertThat(code(plan(ERRANT, new RestoreHistory(key("db2"), kept)))).isEqualTo(RefusalCode.WRONG_STATE);
     }
 
@@ -163,7 +164,7 @@ class GtidOperationsTest {
                         "db2: stop replication",
                         "db2: replicate from db1:3306, by GTID",
                         "db2: start replication",
-                        "db2: see it replicate (at most 10 s)");
+                        "db2: verify replication (at most 10 s)");
         assertThat(code(plan("db1\n+ db2", new EnableGtid(key("db2"))))).isEqualTo(RefusalCode.WRONG_STATE);
         assertThat(code(plan("db1 no-gtid\n+ db2 no-gtid", new EnableGtid(key("db2")))))
                 .isEqualTo(RefusalCode.NO_GTID);
@@ -180,8 +181,8 @@ class GtidOperationsTest {
         assertThat(steps(plan("db1\n+ db2 stopped", new DisableGtid(key("db2")))))
                 .containsExactly(
                         "db2: stop replication",
-                        "db2: read how far it has got",
-                        "db2: replicate from db1:3306 from where db2:3306 has got to on");
+                        "db2: read replication position",
+                        "db2: replicate from db1:3306 starting at the executed position of db2:3306");
         assertThat(code(plan("db1\n+ db2 no-gtid", new DisableGtid(key("db2")))))
                 .isEqualTo(RefusalCode.WRONG_STATE);
     }

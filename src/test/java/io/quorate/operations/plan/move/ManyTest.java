@@ -39,7 +39,7 @@ class ManyTest {
                         .sources())
                 .containsOnlyKeys(key("db3"));
         assertThat(refusal(new RelocateReplicas(key("db1"), key("db2"), "db[3"), MIXED))
-                .startsWith("bad-argument: pattern 'db[3' is no regular expression");
+                .startsWith("bad-argument: pattern 'db[3' is not a valid regular expression");
     }
 
     @Test
@@ -83,28 +83,28 @@ class ManyTest {
                 """)).isEqualTo("""
                 1. Stop db2:3306 and its replicas
                    db2:3306: stop replication
-                   db2:3306: read how far it has got
-                   db2:3306: read where its binary log ends
+                   db2:3306: read replication position
+                   db2:3306: read binlog coordinates
                    db3:3306: stop replication
                    db4:3306: stop replication
                 2. Place replicas of db2:3306 below db1:3306
                    db3:3306: replicate up to the end of db2:3306's binary log (at most 60 s)
                    db3:3306: stop replication
-                   db3:3306: read how far it has got
-                   db3:3306: replicate from db1:3306 from where db2:3306 has got to on
+                   db3:3306: read replication position
+                   db3:3306: replicate from db1:3306 starting at the executed position of db2:3306
                    db3:3306: start replication
-                   db3:3306: see it replicate (at most 10 s)
+                   db3:3306: verify replication (at most 10 s)
                    if that fails, db3:3306: stop replication
-                   if that fails, db3:3306: replicate from db2:3306 again, from where db3:3306 has got to on
+                   if that fails, db3:3306: replicate from db2:3306 again, starting at the executed position of db3:3306
                    if that fails, db3:3306: start replication
                    db4:3306: replicate up to the end of db2:3306's binary log (at most 60 s)
                    db4:3306: stop replication
-                   db4:3306: read how far it has got
-                   db4:3306: replicate from db1:3306 from where db2:3306 has got to on
+                   db4:3306: read replication position
+                   db4:3306: replicate from db1:3306 starting at the executed position of db2:3306
                    db4:3306: start replication
-                   db4:3306: see it replicate (at most 10 s)
+                   db4:3306: verify replication (at most 10 s)
                    if that fails, db4:3306: stop replication
-                   if that fails, db4:3306: replicate from db2:3306 again, from where db4:3306 has got to on
+                   if that fails, db4:3306: replicate from db2:3306 again, starting at the executed position of db4:3306
                    if that fails, db4:3306: start replication
                 In any case
                    db3:3306: start replication
@@ -151,7 +151,7 @@ class ManyTest {
     @Test
     void aReplicaOfALivingPrimaryIsNotMadeThePrimary() {
         assertThat(refusal(new MakePrimary(key("db2")), MIXED))
-                .isEqualTo("wrong-state: db1:3306 answers: it is the primary");
+                .isEqualTo("wrong-state: db1:3306 is reachable and is still the primary");
         assertThat(planned(new MakePrimary(key("db2")), """
                 db1 primary timeout
                 + db2 gtid=1-900 io-error
@@ -165,7 +165,7 @@ class ManyTest {
                 + db2 gtid=1-900 io-error
                 + db3 gtid=1-905 io-error
                 """))
-                .startsWith("wrong-state: db3:3306 has executed what db2:3306 has not");
+                .startsWith("wrong-state: db3:3306 has transactions that db2:3306 lacks");
     }
 
     @Test

@@ -60,15 +60,15 @@ class MatchTest {
         Planned.Ready ready = ready(new Match(key("db4"), key("db3")), COUSINS);
         assertThat(ready.plan().toString()).isEqualTo("""
                 1. Place db4:3306 below db3:3306
-                   db4:3306: compare its log with that of db3:3306 from the last marker on
+                   db4:3306: compare its log with that of db3:3306 from the last Pseudo-GTID entry
                    db4:3306: stop replication
-                   db4:3306: read how far it has got
-                   db4:3306: find where it has got to in the log of db3:3306 (at most 60 s)
-                   db4:3306: replicate from db3:3306 from where db4:3306 has got to in the log of db3:3306 on
+                   db4:3306: read replication position
+                   db4:3306: find its position in the binary log of db3:3306 (at most 60 s)
+                   db4:3306: replicate from db3:3306 starting at the position of db4:3306 in the binary log of db3:3306
                    db4:3306: start replication
-                   db4:3306: see it replicate (at most 10 s)
+                   db4:3306: verify replication (at most 10 s)
                    if that fails, db4:3306: stop replication
-                   if that fails, db4:3306: replicate from db2:3306 again, from where db4:3306 has got to on
+                   if that fails, db4:3306: replicate from db2:3306 again, starting at the executed position of db4:3306
                    if that fails, db4:3306: start replication
                 """);
         assertThat(ready.prediction().sources()).containsOnly(Map.entry(key("db4"), Optional.of(key("db3"))));
@@ -77,7 +77,7 @@ class MatchTest {
     @Test
     void relocatingDoesItWhereMarkersAreWritten() {
         assertThat(ready(new Relocate(key("db4"), key("db3")), COUSINS).plan().toString())
-                .contains("from the last marker on");
+                .contains("from the last Pseudo-GTID entry");
         assertThat(refusal(new Relocate(key("db4"), key("db3")), COUSINS.replace("pseudo-gtid", "")))
                 .startsWith("too-complex");
         Planned.Ready many = ready(new RelocateReplicas(key("db2"), key("db3"), ""), COUSINS);
@@ -89,10 +89,10 @@ class MatchTest {
     @Test
     void whoGoesByGtidIsNotMadeToGiveItUp() {
         assertThat(refusal(new Match(key("db4"), key("db3")), COUSINS.replace("no-gtid", "")))
-                .startsWith("wrong-state: db4:3306 goes by GTID");
+                .startsWith("wrong-state: db4:3306 replicates by GTID");
         assertThat(Situations.refusal(new Match(key("db4"), key("db3")), COUSINS.replace("no-gtid", "")))
                 .as("nobody needs markers for it")
-                .startsWith("wrong-state: db4:3306 goes by GTID");
+                .startsWith("wrong-state: db4:3306 replicates by GTID");
     }
 
     @Test
@@ -107,7 +107,8 @@ class MatchTest {
         assertThat(ready(new Match(key("db4"), key("db3")), drawing)
                         .prediction()
                         .risks())
-                .containsExactly("db4:3306 is matched by its relay logs, which may hold no marker any more");
+                .containsExactly(
+                        "db4:3306 is matched by its relay logs, which may no longer contain a Pseudo-GTID entry");
     }
 
     @Test
@@ -116,15 +117,15 @@ class MatchTest {
         assertThat(ready(new MatchUp(key("db4")), drawing).plan().toString())
                 .contains(
                         "db4:3306: wait until its relay logs are applied (at most 10 s)\n   db4:3306: stop replication")
-                .contains("replicate from db1:3306 from where db4:3306 has got to in the log of db1:3306 on");
+                .contains("replicate from db1:3306 starting at the position of db4:3306 in the binary log of db1:3306");
     }
 
     @Test
     void aReplicaThatIsStoppedStaysSo() {
         String drawing = COUSINS.replace("+ db4", "+ db4 stopped");
         Planned.Ready ready = ready(new Rematch(key("db4")), drawing);
-        assertThat(ready.plan().toString()).doesNotContain("start").doesNotContain("see it replicate");
-        assertThat(ready.prediction().risks()).contains("db4:3306 is stopped and stays so");
+        assertThat(ready.plan().toString()).doesNotContain(": start ").doesNotContain("verify replication");
+        assertThat(ready.prediction().risks()).contains("db4:3306 is stopped and stays stopped");
     }
 
     @Test

@@ -46,14 +46,14 @@ class MoveEquivalentTest {
     @Test
     void aReplicaThatStandsStillGoesOnAtTheSamePlace() {
         assertThat(planned(STILL, ""))
-                .contains("db3:3306: replicate from db2:3306 from own.000003:600 on")
+                .contains("db3:3306: replicate from db2:3306 starting at own.000003:600")
                 .doesNotContain("start replication");
     }
 
     @Test
     void aReplicaThatGoesByGtidIsToldWhatItWouldLose() {
         assertThat(Situations.refusal(move, "db1 primary\n+ db2\n+ db3 stopped"))
-                .isEqualTo("wrong-state: db3:3306 goes by GTID, which moving it by coordinates would make it give up");
+                .isEqualTo("wrong-state: db3:3306 replicates by GTID, which moving it by coordinates would disable");
     }
 
     @Test

@@ -25,18 +25,18 @@ class RebuildTest {
     void copiesAReplicaOfTheSuccessorAndThenDoesWhatRejoinDoes() {
         assertThat(planned(rebuild, QUARANTINED)).isEqualTo("""
                 1. Replace all data of db1:3306
-                   db1:3306: see that db3:3306 can be copied from, loading its clone plugin if it is missing
+                   db1:3306: check that db3:3306 can be a clone donor, installing the clone plugin if it is missing
                    db1:3306: DELETE ALL ITS DATA, copy those of db3:3306, and come back
                 2. Place db1:3306 below db2:3306
                    db1:3306: make it read-only
                    db1:3306: stop replication
-                   db1:3306: read how far it has got
-                   db1:3306: wait until db2:3306 has all that it has (at most 10 s)
-                   db1:3306: take over the replication account of db3:3306
+                   db1:3306: read replication position
+                   db1:3306: wait until db2:3306 has caught up with it (at most 10 s)
+                   db1:3306: copy the replication account of db3:3306
                    db1:3306: disable semi-sync as source
                    db1:3306: replicate from db2:3306, by GTID
                    db1:3306: start replication
-                   db1:3306: see it replicate (at most 10 s)
+                   db1:3306: verify replication (at most 10 s)
                    if that fails, db1:3306: stop replication
                 """);
         assertThat(rebuild.describe()).contains("ALL DATA of db1:3306");
@@ -51,12 +51,12 @@ class RebuildTest {
     @Test
     void saysBeforehandWhatIsLost() {
         assertThat(ready(rebuild, QUARANTINED).prediction().risks())
-                .contains("ALL DATA of db1:3306 are deleted, for good")
+                .contains("ALL DATA on db1:3306 is permanently deleted")
                 .anySatisfy(risk -> assertThat(risk).contains(":906-907", "export-transactions db1:3306"));
         assertThat(ready(rebuild, QUARANTINED.replace("1-907", "1-900"))
                         .prediction()
                         .risks())
-                .contains("it has no transactions of its own; rejoin without a copy may do");
+                .contains("it has no errant transactions; rejoin without --clone may be enough");
     }
 
     @Test
@@ -77,15 +77,15 @@ class RebuildTest {
                 """;
         assertThat(planned(rebuild, alone))
                 .contains("copy those of db2:3306")
-                .contains("use the account for replication that the server itself tells");
+                .contains("set the replication account from the credentials on the server");
         assertThat(refusal(rebuild, alone.replace("primary", "primary no-credentials")))
-                .startsWith("nobody: no replica of db2:3306 runs whose account");
+                .startsWith("nobody: db2:3306 has no running replica whose replication account");
     }
 
     @Test
     void aServerThatTakesWritesIsNotTouched() {
         assertThat(refusal(rebuild, QUARANTINED.replace(" read-only", "")))
-                .isEqualTo("wrong-state: db1:3306 takes writes, and all its data would be deleted");
+                .isEqualTo("wrong-state: db1:3306 is writable, and all its data would be deleted");
     }
 
     @Test
@@ -103,15 +103,15 @@ class RebuildTest {
     @Test
     void theDataOfAServerThatServesNobodyAreNotTheOnesToKeep() {
         assertThat(refusal(rebuild, QUARANTINED.replace("db2 primary", "db2 read-only")))
-                .startsWith("wrong-state: db2:3306 neither takes writes nor replicates");
+                .startsWith("wrong-state: db2:3306 is neither writable nor replicating");
     }
 
     @Test
     void bothHaveToBeOfAVersionThatCan() {
         assertThat(refusal(rebuild, "* version=8.0.16\n" + QUARANTINED))
-                .startsWith("nobody: nobody can give db1:3306 a copy: MySQL can be cloned from 8.0.17 on");
+                .startsWith("nobody: no clone donor is available for db1:3306: MySQL can be cloned from 8.0.17 on");
         assertThat(refusal(rebuild, QUARANTINED.replace("db1", "db1 version=8.0.32")))
-                .contains("8.0.32 cannot take a copy of 8.0.31");
+                .contains("8.0.32 cannot clone 8.0.31");
         assertThat(Rebuild.reasonAgainst(version("8.0.41"), version("8.0.37"))).isEmpty();
         assertThat(Rebuild.reasonAgainst(version("8.0.41"), version("8.0.36"))).isPresent();
         assertThat(Rebuild.reasonAgainst(version("8.4.5"), version("8.4.3"))).isEmpty();

@@ -30,12 +30,12 @@ class RejoinTest {
                 1. Place db1:3306 below db2:3306
                    db1:3306: make it read-only
                    db1:3306: stop replication
-                   db1:3306: read how far it has got
-                   db1:3306: wait until db2:3306 has all that it has (at most 10 s)
-                   db1:3306: take over the replication account of db3:3306
+                   db1:3306: read replication position
+                   db1:3306: wait until db2:3306 has caught up with it (at most 10 s)
+                   db1:3306: copy the replication account of db3:3306
                    db1:3306: replicate from db2:3306, by GTID
                    db1:3306: start replication
-                   db1:3306: see it replicate (at most 10 s)
+                   db1:3306: verify replication (at most 10 s)
                    if that fails, db1:3306: stop replication
                 """);
         assertThat(ready(rejoin, RETURNED).prediction().risks()).isEmpty();
@@ -97,8 +97,8 @@ class RejoinTest {
                 db2 primary gtid=1-905
                 db1 gtid=1-900 read-only
                 """))
-                .contains("db1:3306: use the account for replication that the server itself tells")
-                .doesNotContain("take over the replication account");
+                .contains("db1:3306: set the replication account from the credentials on the server")
+                .doesNotContain("copy the replication account");
     }
 
     @Test
@@ -107,9 +107,8 @@ class RejoinTest {
                 db2 primary gtid=1-905
                 db1 gtid=1-900 read-only no-credentials
                 """))
-                .isEqualTo(
-                        "nobody: the account with which db1:3306 is to replicate is not known: no replica of db2:3306"
-                                + " runs that tells its own");
+                .isEqualTo("nobody: the replication account for db1:3306 is unknown: it cannot be read from"
+                        + " any running replica of db2:3306");
     }
 
     @Test
@@ -136,7 +135,7 @@ class RejoinTest {
                 db1 gtid=0-1-900 read-only
                 """;
         assertThat(planned(rejoin, returned))
-                .contains("db1:3306: count what its own binary log holds as replicated")
+                .contains("db1:3306: add the GTIDs in its binary log to gtid_slave_pos")
                 .contains("db1:3306: replicate from db2:3306, by GTID");
         assertThat(refusal(rejoin, returned.replace("db1 gtid=0-1-900", "db1 gtid=0-1-907")))
                 .startsWith("own-transactions: db1:3306 has executed up to 0-1-907, and the binary log of db2:3306");

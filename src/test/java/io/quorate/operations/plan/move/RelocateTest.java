@@ -28,7 +28,7 @@ class RelocateTest {
                    db2:3306: stop replication
                    db2:3306: replicate from db3:3306, by GTID
                    db2:3306: start replication
-                   db2:3306: see it replicate (at most 10 s)
+                   db2:3306: verify replication (at most 10 s)
                    if that fails, db2:3306: stop replication
                    if that fails, db2:3306: replicate from db1:3306, by GTID
                    if that fails, db2:3306: start replication
@@ -44,7 +44,7 @@ class RelocateTest {
                 db1 primary
                 + db2 gtid=1-900 stopped
                 + db3 gtid=1-905
-                """)).doesNotContain("start replication").doesNotContain("see it replicate");
+                """)).doesNotContain("start replication").doesNotContain("verify replication");
     }
 
     @Test
@@ -68,14 +68,14 @@ class RelocateTest {
                 .startsWith("""
                 1. Point db3:3306 at db1:3306
                    db3:3306: stop replication
-                   db3:3306: read how far it has got
-                   db3:3306: replicate from db1:3306 from where db3:3306 has got to on
+                   db3:3306: read replication position
+                   db3:3306: replicate from db1:3306 starting at the executed position of db3:3306
                 """)
                 .contains("""
                 2. Stop both
                    db3:3306: stop replication
                 """)
-                .contains("db3:3306: replicate from db2:3306 from ");
+                .contains("db3:3306: replicate from db2:3306 starting at ");
     }
 
     @Test
@@ -89,16 +89,16 @@ class RelocateTest {
                 """;
         Relocate toRelay = new Relocate(key("db3"), key("relay"));
         assertThat(planned(toRelay, drawing)).contains("""
-                   db3:3306: replicate from db1:3306 from where db2:3306 has got to on
+                   db3:3306: replicate from db1:3306 starting at the executed position of db2:3306
                 """).contains("""
-                . Go on from relay:3306, which hands on the log of db1:3306
+                . Continue from relay:3306, which relays the binary log of db1:3306
                    db3:3306: stop replication
-                   db3:3306: read how far it has got
-                   db3:3306: replicate from relay:3306 from where db3:3306 has got to on
+                   db3:3306: read replication position
+                   db3:3306: replicate from relay:3306 starting at the executed position of db3:3306
                    db3:3306: start replication
-                   db3:3306: see it replicate (at most 10 s)
+                   db3:3306: verify replication (at most 10 s)
                    if that fails, db3:3306: stop replication
-                   if that fails, db3:3306: replicate from db1:3306 again, from where db3:3306 has got to on
+                   if that fails, db3:3306: replicate from db1:3306 again, starting at the executed position of db3:3306
                 """);
         assertThat(ready(toRelay, drawing).prediction().sources())
                 .containsOnly(Map.entry(key("db3"), Optional.of(key("relay"))));
@@ -117,7 +117,7 @@ class RelocateTest {
                 """))
                 .contains("Point db3:3306 at db1:3306")
                 .contains("db3:3306: replicate from db2:3306")
-                .contains("Go on from relay2:3306");
+                .contains("Continue from relay2:3306");
     }
 
     @Test
@@ -131,23 +131,23 @@ class RelocateTest {
         assertThat(planned(move, drawing)).isEqualTo("""
                 1. Stop both
                    db2:3306: stop replication
-                   db2:3306: read how far it has got
+                   db2:3306: read replication position
                    db3:3306: stop replication
-                   db3:3306: read how far it has got
-                2. Let the one behind catch up
-                   db2:3306: replicate up to where db3:3306 has got to (at most 60 s)
+                   db3:3306: read replication position
+                2. Bring both replicas to the same position
+                   db2:3306: replicate up to the executed position of db3:3306 (at most 60 s)
                    db2:3306: stop replication
-                   db2:3306: read how far it has got
-                   db3:3306: replicate up to where db2:3306 has got to (at most 60 s)
+                   db2:3306: read replication position
+                   db3:3306: replicate up to the executed position of db2:3306 (at most 60 s)
                    db3:3306: stop replication
-                   db3:3306: read how far it has got
-                   db3:3306: read where its binary log ends
+                   db3:3306: read replication position
+                   db3:3306: read binlog coordinates
                 3. Place db2:3306 below db3:3306
-                   db2:3306: replicate from db3:3306 from the end of db3:3306's binary log on
+                   db2:3306: replicate from db3:3306 starting at the end of db3:3306's binary log
                    db2:3306: start replication
-                   db2:3306: see it replicate (at most 10 s)
+                   db2:3306: verify replication (at most 10 s)
                    if that fails, db2:3306: stop replication
-                   if that fails, db2:3306: replicate from db1:3306 again, from where db2:3306 has got to on
+                   if that fails, db2:3306: replicate from db1:3306 again, starting at the executed position of db2:3306
                    if that fails, db2:3306: start replication
                    db3:3306: start replication
                 In any case
@@ -168,7 +168,7 @@ class RelocateTest {
         Relocate up = new Relocate(key("db2"), key("db1"));
         assertThat(planned(up, drawing))
                 .contains("db2:3306: replicate up to the end of db3:3306's binary log")
-                .contains("db2:3306: replicate from db1:3306 from where db3:3306 has got to on");
+                .contains("db2:3306: replicate from db1:3306 starting at the executed position of db3:3306");
         assertThat(up.concern(Topologies.parse(drawing)).changed()).containsExactly(key("db2"), key("db3"));
     }
 
@@ -187,7 +187,8 @@ class RelocateTest {
                 + db2
                 + db4
                   + db3
-                """)).startsWith("too-complex: db2:3306 goes by file and position below db1:3306");
+                """))
+                .startsWith("too-complex: db2:3306 replicates by file and position from db1:3306");
     }
 
     @Test
@@ -221,7 +222,7 @@ class RelocateTest {
                 db1 primary
                 + db2
                 + db3 timeout
-                """)).startsWith("unreachable: db3:3306 does not answer");
+                """)).startsWith("unreachable: db3:3306 is unreachable");
         assertThat(refusal(new Relocate(key("db1"), key("db3")), FLAT))
                 .isEqualTo("not-a-replica: db1:3306 is not a replica: it has no source");
     }
@@ -261,7 +262,7 @@ class RelocateTest {
                 """).prediction().risks())
                 .singleElement()
                 .asString()
-                .startsWith("db2:3306 has transactions that its source never had");
+                .startsWith("db2:3306 has errant transactions");
     }
 
     @Test
@@ -273,8 +274,7 @@ class RelocateTest {
                 """).prediction().risks())
                 .singleElement()
                 .asString()
-                .startsWith(
-                        "db3:3306 has transactions that its own source never had, and db2:3306 will execute them too: ")
+                .startsWith("db3:3306 has errant transactions, and db2:3306 will execute them too: ")
                 .endsWith(":7");
         assertThat(ready(move, FLAT).prediction().risks()).isEmpty();
     }

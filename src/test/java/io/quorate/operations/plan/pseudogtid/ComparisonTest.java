@@ -108,8 +108,8 @@ class ComparisonTest {
         assertThat(compared(log("r.1", lines(START, row(1), local)), log("d.7", lines(START, row(1), row(2)))))
                 .isEqualTo(State.DIFFERENT);
         assertThat(comparison.difference().orElseThrow())
-                .isEqualTo("after 5 events that are alike: its r.1:160 Query 'BEGIN' of server 9,"
-                        + " there d.7:170 Query 'BEGIN' of server 1");
+                .isEqualTo("after 5 matching events: the replica has r.1:160 Query 'BEGIN' of server 9, the target"
+                        + " has d.7:170 Query 'BEGIN' of server 1");
     }
 
     @Test

@@ -91,14 +91,14 @@ class ServerOperationsTest {
         String reason = plan("db1\n+ db2 access-denied", new StopReplica(key("db2")))
                 .fold(ready -> "planned", Planned.Refusal::sentence);
         assertThat(reason)
-                .doesNotContain("does not answer")
+                .doesNotContain("is unreachable")
                 .endsWith("check the password and the privileges of MySQLTopologyUser on db2:3306");
     }
 
     @Test
     void startsAReplicaAndSeesItRun() {
         assertThat(steps(plan("db1\n+ db2 stopped", new StartReplica(key("db2"), false))))
-                .containsExactly("db2: start replication", "db2: see it replicate (at most 10 s)");
+                .containsExactly("db2: start replication", "db2: verify replication (at most 10 s)");
     }
 
     @Test
@@ -106,7 +106,7 @@ class ServerOperationsTest {
         Planned planned = plan("db1\n+ db2", new StartReplica(key("db2"), true));
         assertThat(steps(planned))
                 .containsExactly(
-                        "db2: stop replication", "db2: start replication", "db2: see it replicate (at most 10 s)");
+                        "db2: stop replication", "db2: start replication", "db2: verify replication (at most 10 s)");
         assertThat(otherwise(planned)).containsExactly("start replication");
     }
 
@@ -118,7 +118,7 @@ class ServerOperationsTest {
                         "db2: disable semi-sync as source",
                         "db2: enable semi-sync as replica",
                         "db2: start replication",
-                        "db2: see it replicate (at most 10 s)");
+                        "db2: verify replication (at most 10 s)");
     }
 
     @Test
@@ -147,7 +147,7 @@ class ServerOperationsTest {
         String topology = "db1 semi-sync-source unreachable\n+ db2 stopped semi-sync-replica priority=5";
         Planned planned = plan(topology, new StartReplica(key("db2"), false), policy(SemiSyncRule.EXACT, false));
         assertThat(steps(planned)).contains("db2: start replication");
-        assertThat(risks(planned)).singleElement().asString().startsWith("db1:3306 does not answer");
+        assertThat(risks(planned)).singleElement().asString().startsWith("db1:3306 is unreachable");
     }
 
     @Test
@@ -174,7 +174,7 @@ class ServerOperationsTest {
     @Test
     void resetsAReplicaAndSaysWhatIsLost() {
         Planned planned = plan("db1\n+ db2", new ResetReplica(key("db2")));
-        assertThat(steps(planned)).containsExactly("db2: stop replication", "db2: forget its source");
+        assertThat(steps(planned)).containsExactly("db2: stop replication", "db2: reset replication");
         assertThat(risks(planned)).singleElement().asString().contains("'repl'").contains("lost");
         assertThat(steps(plan("db1\n+ db2", new ResetReplica(key("db1"))))).isEmpty();
     }
@@ -185,7 +185,7 @@ class ServerOperationsTest {
                 .containsExactly(
                         "db2: skip the transaction that fails with error 1062",
                         "db2: start the SQL thread",
-                        "db2: see it replicate (at most 10 s)");
+                        "db2: verify replication (at most 10 s)");
         assertThat(steps(plan("db1\n+ db2 sql-error io-stopped", new SkipQuery(key("db2")))))
                 .containsExactly("db2: skip the transaction that fails with error 1062", "db2: start the SQL thread");
         assertThat(code(plan("db1\n+ db2", new SkipQuery(key("db2"))))).isEqualTo(RefusalCode.WRONG_STATE);
@@ -200,7 +200,7 @@ class ServerOperationsTest {
                         "db2: stop replication",
                         "db2: skip the transaction that fails with error 1062",
                         "db2: start replication",
-                        "db2: see it replicate (at most 10 s)");
+                        "db2: verify replication (at most 10 s)");
     }
 
     @Test
@@ -208,11 +208,15 @@ class ServerOperationsTest {
         Operation delay = new DelayReplication(key("db2"), Duration.ofSeconds(30));
         assertThat(steps(plan("db1\n+ db2", delay)))
                 .containsExactly(
-                        "db2: stop the SQL thread", "db2: delay what it executes by 30 s", "db2: start the SQL thread");
-        assertThat(steps(plan("db1\n+ db2 stopped", delay))).containsExactly("db2: delay what it executes by 30 s");
+                        "db2: stop the SQL thread",
+                        "db2: set the replication delay to 30 s",
+                        "db2: start the SQL thread");
+        assertThat(steps(plan("db1\n+ db2 stopped", delay))).containsExactly("db2: set the replication delay to 30 s");
         assertThat(steps(plan("* mariadb\ndb1\n+ db2 sql-stopped", delay)))
                 .containsExactly(
-                        "db2: stop the I/O thread", "db2: delay what it executes by 30 s", "db2: start the I/O thread");
+                        "db2: stop the I/O thread",
+                        "db2: set the replication delay to 30 s",
+                        "db2: start the I/O thread");
         assertThat(steps(plan("db1\n+ db2 delay=30s", delay))).isEmpty();
         assertThat(code(plan("db1\n+ db2", new DelayReplication(key("db2"), Duration.ofSeconds(-1)))))
                 .isEqualTo(RefusalCode.BAD_ARGUMENT);
@@ -260,7 +264,7 @@ class ServerOperationsTest {
     @Test
     void warnsWhoClosesTheLastWritableServer() {
         assertThat(risks(plan("db1\n+ db2", new SwitchReadOnly(key("db1"), true))))
-                .containsExactly("no other server of the cluster takes writes: nobody can write then");
+                .containsExactly("no other server of the cluster is writable: writes will be unavailable");
         assertThat(risks(plan("db1\n+ db2 writable", new SwitchReadOnly(key("db1"), true))))
                 .isEmpty();
         assertThat(risks(plan("db1\n+ db2", new SwitchReadOnly(key("db2"), true))))
@@ -272,14 +276,14 @@ class ServerOperationsTest {
         assertThat(risks(plan("db1", new SwitchSemiSync(key("db1"), Side.SOURCE, true))))
                 .singleElement()
                 .asString()
-                .contains("without the source's this will fail");
+                .contains("without the source plugin");
         assertThat(risks(plan("db1 semi-sync-replica", new SwitchSemiSync(key("db1"), Side.SOURCE, true))))
                 .isEmpty();
     }
 
     @Test
     void flushesAsOftenAsAsked() {
-        assertThat(steps(plan("db1", new FlushLogs(key("db1"), 1)))).containsExactly("db1: begin a new binary log");
+        assertThat(steps(plan("db1", new FlushLogs(key("db1"), 1)))).containsExactly("db1: rotate the binary log");
         assertThat(steps(plan("db1", new FlushLogs(key("db1"), 0)))).isEmpty();
         assertThat(code(plan("db1", new FlushLogs(key("db1"), -1)))).isEqualTo(RefusalCode.BAD_ARGUMENT);
         assertThat(code(plan("db1 no-binlog", new FlushLogs(key("db1"), 1)))).isEqualTo(RefusalCode.WRONG_STATE);
@@ -288,7 +292,7 @@ class ServerOperationsTest {
     @Test
     void flushesUntilAFileIsWritten() {
         assertThat(steps(plan("db1 binlog=m.000003:4", new FlushLogsUntil(key("db1"), "m.000005"))))
-                .containsExactly("db1: begin 2 new binary logs");
+                .containsExactly("db1: rotate the binary log 2 times");
         assertThat(steps(plan("db1 binlog=m.000003:4", new FlushLogsUntil(key("db1"), "m.000003"))))
                 .isEmpty();
         for (String wrong : List.of("m.000002", "other.000005", "m", "m.999999999")) {
@@ -318,9 +322,9 @@ class ServerOperationsTest {
         assertThat(steps(plan(behind, purge("bin.1000000"))).get(0))
                 .contains("db2:3306 has executed up to bin.999999:200 only");
         String silent = "db1 binlog=bin.000007:500\n+ db2 exec=bin.000007:200 unreachable";
-        assertThat(steps(plan(silent, purge("bin.000007"))).get(0)).contains("db2:3306 does not answer");
+        assertThat(steps(plan(silent, purge("bin.000007"))).get(0)).contains("db2:3306 is unreachable");
         assertThat(steps(plan(behind, new PurgeLogs(key("db1"), Optional.of("bin.1000000"), true))))
-                .containsExactly("db1: delete its binary logs before bin.1000000, whoever reads them");
+                .containsExactly("db1: delete its binary logs before bin.1000000, even if they are being read");
     }
 
     @Test
@@ -334,7 +338,7 @@ class ServerOperationsTest {
     @Test
     void renewsTheAccountOfAStoppedReplica() {
         assertThat(steps(plan("db1\n+ db2 stopped", new RenewAccount(key("db2")))))
-                .containsExactly("db2: use the account for replication that the server itself tells");
+                .containsExactly("db2: set the replication account from the credentials on the server");
         assertThat(code(plan("db1\n+ db2", new RenewAccount(key("db2"))))).isEqualTo(RefusalCode.WRONG_STATE);
     }
 
@@ -345,7 +349,7 @@ class ServerOperationsTest {
         assertThat(risks(plan("db1", new EndQuery(key("db1"), 17))))
                 .singleElement()
                 .asString()
-                .contains("SHOW PROCESSLIST on db1:3306 tells whether it exists");
+                .contains("SHOW PROCESSLIST on db1:3306");
         assertThat(code(plan("db1", new EndQuery(key("db1"), 0)))).isEqualTo(RefusalCode.BAD_ARGUMENT);
     }
 }

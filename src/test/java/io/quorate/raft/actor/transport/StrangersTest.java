@@ -61,9 +61,8 @@ class StrangersTest {
         assertThat(said())
                 .singleElement()
                 .asString()
-                .endsWith(
-                        "its certificate (CN=stranger for 127.0.0.1, issued by CN=other) is not signed by the authority of"
-                                + " this node");
+                .endsWith("its certificate (CN=stranger for 127.0.0.1, issued by CN=other) is not signed by"
+                        + " a CA that this node trusts");
     }
 
     @Test
@@ -77,7 +76,7 @@ class StrangersTest {
         assertThatThrownBy(() -> node.createServerSSLEngine("127.0.0.1", 1).unwrap(plain, ByteBuffer.allocate(ENOUGH)))
                 .isInstanceOf(SSLException.class);
         assertThat(said()).hasSize(2);
-        assertThat(said().get(0)).endsWith("it shows no certificate");
+        assertThat(said().get(0)).endsWith("it presented no certificate");
         assertThat(said().get(1)).contains("it does not speak TLS");
     }
 

@@ -32,8 +32,7 @@ class AcknowledgementsTest {
         Acknowledgements lossless = acknowledgements(primary(HOUR, true), replica(HOUR, true));
         assertThat(lossless.exceptions()).isEmpty();
         assertThat(lossless.risk())
-                .isEqualTo("nothing that clients were told is written: commits wait for 1 of 2 semi-synchronous"
-                        + " replicas");
+                .isEqualTo("no acknowledged commits: commits wait for 1 of 2 semi-synchronous replicas");
     }
 
     @Test
@@ -45,7 +44,7 @@ class AcknowledgementsTest {
                 .asString()
                 .contains("rpl_semi_sync_source_timeout")
                 .endsWith("less than an hour on db1:3306, db2:3306");
-        assertThat(usual.risk()).contains("unless it gave up waiting");
+        assertThat(usual.risk()).contains("unless semi-sync fell back");
         assertThat(acknowledgements(primary(HOUR, true), replica(Duration.ofSeconds(10), true))
                         .exceptions())
                 .singleElement()
@@ -59,7 +58,7 @@ class AcknowledgementsTest {
         assertThat(careless.exceptions())
                 .containsExactly("commits do not wait at all once too few replicas are connected:"
                         + " rpl_semi_sync_source_wait_no_replica is OFF on db1:3306");
-        assertThat(careless.risk()).contains("unless it gave up waiting");
+        assertThat(careless.risk()).contains("unless semi-sync fell back");
     }
 
     @Test

@@ -51,10 +51,11 @@ class OutlookTest {
     void tellsWhatEvidenceWouldBeAskedFor() {
         Confirmation patient = new Confirmation(3, Duration.ofSeconds(5), 4);
         assertThat(evidence(Confirmation.DEFAULT))
-                .isEqualTo("2 of its 2 replicas would notice; asked for if it falls silent: 2 attempts, 1 replica");
+                .isEqualTo("2 of its 2 replicas would confirm the failure; required if it stops responding: 2"
+                        + " attempts, 1 replica");
         assertThat(evidence(patient))
-                .isEqualTo("2 of its 2 replicas would notice; asked for if it falls silent: 3 attempts, 5.0 s,"
-                        + " 2 replicas");
+                .isEqualTo("2 of its 2 replicas would confirm the failure; required if it stops responding: 3"
+                        + " attempts, 5.0 s, 2 replicas");
     }
 
     private static String evidence(Confirmation confirmation) {
@@ -81,8 +82,8 @@ class OutlookTest {
         assertThat(ready.warnings())
                 .contains(new Warning(
                         Warning.Kind.FEW_WITNESSES,
-                        "only 1 replica of db1:3306 answers, and FailureConfirmationReplicas asks for 2: its word would"
-                                + " be enough"));
+                        "only 1 replica of db1:3306 answers, and FailureConfirmationReplicas requires 2:"
+                                + " its confirmation would be enough"));
     }
 
     /** It costs a minute when a transaction was cut off, not the failover. */
@@ -92,15 +93,15 @@ class OutlookTest {
         assertThat(ready.state()).isEqualTo(State.READY);
         assertThat(ready.warnings())
                 .containsExactly(new Warning(
-                        Warning.Kind.MISSING_PRIVILEGE, "the nodes' account lacks SYSTEM_USER on db2:3306"));
+                        Warning.Kind.MISSING_PRIVILEGE, "the topology account lacks SYSTEM_USER on db2:3306"));
     }
 
     /** Each differs from a healthy cluster by one fact. */
     @ParameterizedTest(name = "{1}")
     @CsvSource(delimiter = '|', textBlock = """
-            db1 primary writable; + db2 io-stopped sql-stopped; + db3 io-stopped sql-stopped | EVIDENCE   | No replica testifies to the failure: 2 stopped by somebody
+            db1 primary writable; + db2 io-stopped sql-stopped; + db3 io-stopped sql-stopped | EVIDENCE   | No replica confirms the failure: 2 stopped manually
             db1 primary writable; + db2 rule=must_not; + db3 no-binlog                       | SUCCESSOR  | no replica of db1:3306 may be promoted (db2:3306: its promotion rule is must_not; db3:3306: it has no binary log)
-            db1 primary writable                                                             | KIND       | DeadMasterWithoutReplicas is not repaired: unreachable, and nothing replicates from it
+            db1 primary writable                                                             | KIND       | DeadMasterWithoutReplicas has no automatic recovery: unreachable, and has no replicas
             db1 primary writable downtime; + db2                                             | DOWNTIME   | db1:3306 is downtimed: drawn, until 2026-01-01T12:10:00Z
             db1 primary writable maintenance; + db2                                          | MAINTENANCE| db1:3306 is in maintenance
             """)
@@ -118,17 +119,17 @@ class OutlookTest {
         Readiness refused = readiness("db1 primary writable access-denied\n+ db2 access-denied");
         Check obstacle = refused.head().flatMap(Outlook::obstacle).orElseThrow();
         assertThat(obstacle.seen())
-                .isEqualTo("DeadMasterAndReplicas is not repaired: it is not known to be dead: db1:3306: drawn as"
-                        + " access-denied");
+                .isEqualTo("DeadMasterAndReplicas is not recovered: the server is not known to be dead: db1:3306:"
+                        + " drawn as access-denied");
         assertThat(obstacle.remedy()).contains("MySQLTopologyUser");
     }
 
     @Test
     void oneReplicaIsNotSpokenOfAsOfMany() {
         assertThat(description("db1 primary writable\n+ db2"))
-                .isEqualTo("The primary does not answer; its only replica does, and does not replicate");
+                .isEqualTo("The primary is unreachable; its only replica is reachable but not replicating");
         assertThat(description("db1 primary writable refused\n+ db2 refused"))
-                .isEqualTo("Neither the primary nor its only replica answers");
+                .isEqualTo("The primary and its only replica are unreachable");
     }
 
     private static String description(String drawing) {
@@ -189,11 +190,11 @@ class OutlookTest {
                 .containsExactly(
                         new Warning(
                                 Warning.Kind.LAST_CANDIDATE,
-                                "after db2:3306 nobody is left to be promoted (db3:3306: it has no binary log)"),
+                                "no promotion candidate is left after db2:3306 (db3:3306: it" + " has no binary log)"),
                         new Warning(
                                 Warning.Kind.NO_BINARY_LOG,
-                                "db3:3306 does not log what is replicated: nobody can get from there what others"
-                                        + " lack"));
+                                "db3:3306 does not log replicated transactions: other replicas cannot"
+                                        + " catch up from there"));
     }
 
     @Test
@@ -235,7 +236,7 @@ class OutlookTest {
                 + db3 group=g group-role=SECONDARY
                 """);
         assertThat(ready.state()).isEqualTo(State.READY);
-        assertThat(ready.sentence()).startsWith("its replication group elects another primary by itself");
+        assertThat(ready.sentence()).startsWith("Group Replication elects a new primary");
     }
 
     /** That it has none yet is no failure of ours, and is not "nothing is wrong" either. */
@@ -247,7 +248,7 @@ class OutlookTest {
                 + db3 group=g group-role=SECONDARY
                 """);
         assertThat(ready.state()).isEqualTo(State.UNDECIDED);
-        assertThat(ready.sentence()).startsWith("its replication group elects another primary by itself");
+        assertThat(ready.sentence()).startsWith("Group Replication elects a new primary");
     }
 
     /** Once the others have a new primary they hang below that one, in a cluster of their own. */
@@ -345,9 +346,10 @@ class OutlookTest {
         assertThat(outlook.obstacle().orElseThrow())
                 .isEqualTo(Check.fail(
                         Gate.KIND,
-                        "UnreachableMaster is not repaired: unreachable for us, not for some of its replicas",
+                        "UnreachableMaster has no automatic recovery: unreachable from Quorate, but not"
+                                + " from some of its replicas",
                         "",
-                        "if you know better: quorate-client force-master-failover db1:3306"));
+                        "to override: quorate-client force-master-failover db1:3306"));
         assertThat(outlook.checks().stream()
                         .filter(check -> check.result() == Check.Result.NOT_REACHED)
                         .map(Check::gate))

@@ -65,8 +65,8 @@ final class ShutGates {
             case HOOKS ->
                 Scenes.of(
                         DEAD,
-                        rules(Optional.of(
-                                "'bash' is not on the PATH: the hooks before a failover would fail, and stop" + " it")),
+                        rules(Optional.of("'bash' is not on the PATH: the pre-failover hooks would fail and"
+                                + " veto the failover")),
                         NOTHING,
                         Optional.of("node1"));
         };
@@ -128,7 +128,8 @@ final class ShutGates {
                 Scenes.EVERYWHERE,
                 AnalysisSettings.DEFAULT,
                 facts(earlier.resolved(
-                        RecoveryRecord.Result.failed(List.of("nobody is promoted")), Topologies.NOW.minusSeconds(1))));
+                        RecoveryRecord.Result.failed(List.of("no replica is promoted")),
+                        Topologies.NOW.minusSeconds(1))));
     }
 
     private static Outlooks drawn(String drawing) {

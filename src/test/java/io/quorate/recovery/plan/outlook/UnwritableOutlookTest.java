@@ -59,6 +59,6 @@ class UnwritableOutlookTest {
     void aLockThatSomebodyHoldsIsNoEvidence() {
         Check obstacle = outlook(true, WriteTrial.Result.FAILED).obstacle().orElseThrow();
         assertThat(obstacle.gate()).isEqualTo(Gate.EVIDENCE);
-        assertThat(obstacle.remedy()).isEqualTo("if you know better: quorate-client force-master-failover db1:3306");
+        assertThat(obstacle.remedy()).isEqualTo("to override: quorate-client force-master-failover db1:3306");
     }
 }

@@ -20,7 +20,7 @@ class GroupMemberPlannerTest {
                   + db6 io-error
                 + db3 group=g group-role=SECONDARY group-state=ONLINE dc=b
                 + db4 group=g group-role=SECONDARY group-state=ONLINE dc=a
-                """)).isEqualTo("db5, db6 go below db3: a member of the same group that is online\n");
+                """)).isEqualTo("db5, db6 go below db3: an online member of the same replication group\n");
     }
 
     @Test
@@ -32,7 +32,7 @@ class GroupMemberPlannerTest {
                 + db3 group=g group-role=SECONDARY group-state=RECOVERING
                 + db4 refused group=g group-role=SECONDARY group-state=ONLINE
                 + db7
-                """)).isEqualTo("db5 goes below db1: a member of the same group that is online\n");
+                """)).isEqualTo("db5 goes below db1: an online member of the same replication group\n");
     }
 
     @Test
@@ -41,6 +41,7 @@ class GroupMemberPlannerTest {
                 db1 primary group=g group-role=PRIMARY group-state=OFFLINE
                 + db2 refused group=g group-role=SECONDARY group-state=ONLINE
                   + db5 io-error
-                """)).isEqualTo("db5 stays: no other member of the group of db2 answers and is online\n");
+                """))
+                .isEqualTo("db5 stays: no other member of the replication group of db2 is reachable and online\n");
     }
 }

@@ -101,8 +101,8 @@ class IntermediatePlannerTest {
                   + db6 io-error dc=b gtid=1-905
                   + db7 io-error dc=b gtid=1-903
                 """)).isEqualTo("""
-                db6 goes below db1: the source of db2; it takes the place of db2
-                db5, db7 go below db6: it has taken the place of their source
+                db6 goes below db1: the source of db2; it replaces db2
+                db5, db7 go below db6: it has replaced their source
                 """);
     }
 
@@ -115,8 +115,8 @@ class IntermediatePlannerTest {
                   + db6 io-error dc=b
                 + db3 dc=c
                 """)).isEqualTo("""
-                db5 goes below db3: a sibling of db2 in another data center; it takes the place of db2
-                db6 goes below db5: it has taken the place of their source
+                db5 goes below db3: a sibling of db2 in another data center; it replaces db2
+                db6 goes below db5: it has replaced their source
                 """);
     }
 
@@ -170,7 +170,7 @@ class IntermediatePlannerTest {
                   + db5 io-error
                   + db6 io-error
                 """, "db5 below db1")).isEqualTo("""
-                db5 goes below db1: the source of db2; it takes the place of db2
+                db5 goes below db1: the source of db2; it replaces db2
                 db6 goes below db1: the source of db2
                 db5 stays
                 """);
@@ -186,8 +186,8 @@ class IntermediatePlannerTest {
                 + db3
                 """)).isEqualTo("""
                 db5 goes below db3: a sibling of db2 in the same data center
-                db6 stays: not below db3: it goes by file and position; enable-gtid, or move it step by step; not below\
-                 db1: it goes by file and position; enable-gtid, or move it step by step
+                db6 stays: not below db3: it replicates by file and position; enable-gtid, or move it step by step; not below\
+                 db1: it replicates by file and position; enable-gtid, or move it step by step
                 """);
     }
 
@@ -212,7 +212,7 @@ class IntermediatePlannerTest {
                 + db3
                 """)).isEqualTo("""
                 db5 goes below db3: a sibling of db2 in the same data center
-                db6 stays: it does not answer
+                db6 stays: it is unreachable
                 """);
     }
 
@@ -248,7 +248,7 @@ class IntermediatePlannerTest {
                   + db5 io-error
                 + db3 stopped
                 """)).isEqualTo("""
-                db5 stays: neither the source of db2 answers, nor is any of its siblings fit to be a source (db3: it\
+                db5 stays: the source of db2 is unreachable, and no sibling is eligible as a source (db3: it\
                  does not replicate)
                 """);
     }

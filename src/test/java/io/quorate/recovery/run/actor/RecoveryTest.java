@@ -79,7 +79,7 @@ class RecoveryTest {
                 .anyMatch(step -> step.matches("db2:3306 is promoted, \\d+ ms after the decision"))
                 .anyMatch(step -> step.startsWith("db3:3306 is not promoted: it has received 5 transactions fewer"));
         assertThat(incident.steps().get(incident.steps().size() - 1))
-                .matches("the recovery ends, \\d+ ms after the decision");
+                .matches("recovery finished, \\d+ ms after the decision");
     }
 
     @Test
@@ -87,8 +87,8 @@ class RecoveryTest {
         Incident halted = new Incident(KIT, BLOCKING, DRAWING.replace("db4 io-error", "db4 stopped"));
         assertThat(result(halted.recover()).successor()).contains(key("db2"));
         assertThat(halted.steps().stream().filter(step -> step.contains("stays stopped")))
-                .containsExactly(
-                        "db4:3306 stays stopped, as somebody had left it; start-replica lets it follow db2:3306");
+                .containsExactly("db4:3306 was stopped before the recovery and stays stopped; run start-replica to"
+                        + " replicate from db2:3306");
     }
 
     @Test
@@ -192,7 +192,7 @@ class RecoveryTest {
                 .singleElement()
                 .asString()
                 .startsWith("vetoed by PreFailoverProcesses: hook 1 exited with status 3")
-                .endsWith("saying: not tonight");
+                .endsWith("last output: not tonight");
         assertNothingWasTouched();
         assertThat(incident.points).endsWith(HookPoint.POST_UNSUCCESSFUL_FAILOVER);
         assertThat(incident.record().isRunning()).isFalse();
@@ -206,8 +206,8 @@ class RecoveryTest {
         assertThat(result.errors())
                 .singleElement()
                 .asString()
-                .startsWith("db1:3306 is not fenced, and may take writes: vetoed by FencingProcesses: hook 1 exited")
-                .contains("saying: no power switch");
+                .startsWith("db1:3306 is not fenced and may accept writes: vetoed by FencingProcesses: hook 1 exited")
+                .contains("last output: no power switch");
         assertThat(incident.servers.writableAndUp()).isZero();
         for (String replica : List.of("db2", "db3", "db4")) {
             assertThat(incident.servers.server(replica).source()).contains(key("db1"));
@@ -232,7 +232,7 @@ class RecoveryTest {
         assertThat(result(incident.recover()).errors())
                 .singleElement()
                 .asString()
-                .contains("was killed, for it ran longer than");
+                .contains("was killed for exceeding its timeout");
         assertNothingWasTouched();
     }
 
@@ -295,7 +295,7 @@ class RecoveryTest {
         incident.recover();
         incident.work.ended().toCompletableFuture().get(60, TimeUnit.SECONDS);
         assertThat(isEnded.join()).isFalse();
-        assertThat(incident.steps().get(incident.steps().size() - 1)).startsWith("the recovery ends");
+        assertThat(incident.steps().get(incident.steps().size() - 1)).startsWith("recovery finished");
     }
 
     @Test
@@ -361,7 +361,7 @@ class RecoveryTest {
         assertThat(result.errors())
                 .first()
                 .asString()
-                .startsWith("db2:3306: forget its source: failed after")
+                .startsWith("db2:3306: reset replication: failed after")
                 .contains("done before: stop replication");
         assertThat(incident.servers.writableAndUp()).isEqualTo(1);
     }
@@ -391,9 +391,8 @@ class RecoveryTest {
         RecoveryRecord.Result result = result(alone.recover());
         assertThat(result.successor()).contains(key("db2"));
         assertThat(alone.steps())
-                .contains(
-                        "db2:3306 waits for an answer of db1:3306, and cannot be stopped before that is over, in a minute"
-                                + " at the latest; nobody else may be promoted");
+                .contains("db2:3306 is waiting for a response from db1:3306, which blocks STOP REPLICA for"
+                        + " up to a minute; no other replica may be promoted");
     }
 
     @Test
@@ -441,7 +440,7 @@ class RecoveryTest {
         assertThat(result.errors())
                 .singleElement()
                 .asString()
-                .startsWith("db3:3306: see it replicate (at most 10 s): failed");
+                .startsWith("db3:3306: verify replication (at most 10 s): failed");
     }
 
     @Test
@@ -450,7 +449,7 @@ class RecoveryTest {
         strict.policy = strict.policy.with(RecoveryPolicy.Constraints.NONE.withSameDataCenter(true));
         RecoveryRecord.Result result = result(strict.recover());
         assertThat(result.errors())
-                .contains("no replica of db1:3306 may be promoted", "nobody is promoted")
+                .contains("no replica of db1:3306 may be promoted", "no replica is promoted")
                 .anyMatch(e -> e.startsWith("db2:3306 is not promoted: it is in data center 'other'"));
         assertThat(strict.servers.server("db2").calls()).doesNotContain("stop IO");
         assertThat(strict.points).endsWith(HookPoint.POST_UNSUCCESSFUL_FAILOVER);
@@ -472,7 +471,7 @@ class RecoveryTest {
     void losingTheLeadershipHalfWayStopsBeforeTheNextChange() {
         incident.servers.server("db2").before("reset", incident.log::loseLeadership);
         assertThat(incident.recover())
-                .isEqualTo(new Ended.BrokenOff(Incident.UID, "leadership has changed, n2 leads now"));
+                .isEqualTo(new Ended.BrokenOff(Incident.UID, "leadership has changed, n2 is now the leader"));
         assertThat(incident.servers.server("db2").isWritable()).isFalse();
         assertThat(incident.servers.server("db4").calls()).doesNotContain("stop BOTH");
     }
@@ -496,7 +495,7 @@ class RecoveryTest {
             slow.log.awaitStep(Incident.UID, "cancelled: an operator stopped it");
         });
         self.complete(slow.start(slow.automatic()));
-        assertThat(result(slow.await()).errors()).contains("broken off: an operator stopped it");
+        assertThat(result(slow.await()).errors()).contains("interrupted: an operator stopped it");
         assertThat(slow.points).endsWith(HookPoint.POST_UNSUCCESSFUL_FAILOVER);
         assertThat(slow.servers.server("db2").isWritable()).isFalse();
         assertThat(slow.record().isRunning()).isFalse();
@@ -506,7 +505,7 @@ class RecoveryTest {
     void aNodeThatDoesNotLeadBeginsNothing() {
         incident.log.loseLeadership();
         assertThat(incident.recover())
-                .isEqualTo(new Ended.NotAttempted(Incident.UID, "leadership has changed, n2 leads now"));
+                .isEqualTo(new Ended.NotAttempted(Incident.UID, "leadership has changed, n2 is now the leader"));
     }
 
     @Test

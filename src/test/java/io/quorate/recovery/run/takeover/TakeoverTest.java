@@ -78,8 +78,8 @@ class TakeoverTest {
         assertThat(handover.servers.server("db2").executed())
                 .isEqualTo(handover.servers.server("db1").executed());
         assertThat(handover.steps())
-                .anyMatch(step -> step.matches("db2:3306 takes writes; nobody could write for \\d+ ms"))
-                .anyMatch(step -> step.startsWith("the takeover ends, "));
+                .anyMatch(step -> step.matches("db2:3306 is writable; writes were unavailable for \\d+ ms"))
+                .anyMatch(step -> step.startsWith("takeover finished, "));
     }
 
     @Test
@@ -181,7 +181,7 @@ class TakeoverTest {
         assertThat(result.isSuccessful()).isFalse();
         assertThat(result.errors().get(0))
                 .startsWith("the takeover was rolled back: db2:3306: wait until it has executed")
-                .contains("db1:3306 takes writes again, after");
+                .contains("db1:3306 is writable again after");
         assertRolledBack();
         assertThat(handover.points).endsWith(HookPoint.POST_UNSUCCESSFUL_FAILOVER);
     }
@@ -252,7 +252,7 @@ class TakeoverTest {
         });
         RecoveryRecord.Result result = result(handover.to("db2"));
         assertThat(result.isSuccessful()).isFalse();
-        assertThat(result.errors()).anyMatch(error -> error.contains("db1:3306 was closed meanwhile"));
+        assertThat(result.errors()).anyMatch(error -> error.contains("db1:3306 became read-only meanwhile"));
         assertThat(handover.servers.server("db2").isWritable()).isFalse();
         assertThat(handover.sourceOf("db3")).contains(key("db1"));
     }
@@ -479,7 +479,7 @@ class TakeoverTest {
         RecoveryRecord.Result result = result(handover.force("force-master-failover", Optional.empty(), false));
         assertThat(result.successor()).isEmpty();
         assertThat(handover.servers.server("db1").isWritable()).isFalse();
-        assertThat(result.errors()).last().asString().contains("db1:3306 was closed for writes first, and stays so");
+        assertThat(result.errors()).last().asString().contains("db1:3306 was set read-only and stays read-only");
     }
 
     @Test
