@@ -28,7 +28,7 @@ enum Option {
     PATTERN("REGEX", "only servers whose host:port matches"),
     NAME("NAME", "a new alias"),
     PROCESS("NUMBER", "process list ID"),
-    UID("UID", "recovery UID"),
+    UID("UID", "recovery number or UID"),
     TOPIC("COMMAND", "command to describe"),
     SHELL("bash|zsh", "shell to generate completion for"),
     OUTPUT("text|table|json", "default: table on a terminal, otherwise text"),

@@ -147,7 +147,7 @@ final class Runner {
         }
         return details.path("UID").isTextual()
                 ? Optional.of("What was done: " + values.environment().program() + " recovery-steps "
-                        + details.path("UID").asText())
+                        + details.path("Id").asText())
                 : Optional.empty();
     }
 

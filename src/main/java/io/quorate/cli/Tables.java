@@ -74,7 +74,7 @@ final class Tables {
                             : Printing.key(json.path("SuccessorKey"))),
             Column.of("STATE", Tables::recoveryState),
             Column.of("ACKNOWLEDGED", "AcknowledgedBy"),
-            Column.of("UID", "UID"));
+            Column.of("ID", "Id"));
 
     private static final List<Column> MEMBERS = List.of(
             Column.of("NODE", "id"),

@@ -4,6 +4,8 @@ import com.fasterxml.jackson.databind.JsonNode;
 import io.quorate.cli.output.Paragraph;
 import io.quorate.cli.output.Style;
 import io.quorate.cli.output.Style.Tone;
+import java.time.Instant;
+import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
 import java.util.List;
 
@@ -64,11 +66,12 @@ final class WhyText {
                         "",
                         "The last recovery, of "
                                 + recovery.path("failure").path("instance").asText() + " at "
-                                + recovery.path("startedAt").asText() + ", " + end)
+                                + Instant.parse(recovery.path("startedAt").asText())
+                                        .truncatedTo(ChronoUnit.MILLIS) + ", " + end)
                 .forEach(line -> lines.add(style.paint(line, tone)));
         result.path("errors").forEach(error -> lines.addAll(Paragraph.lines("  error  ", error.asText())));
         if (steps.size() > STEPS) {
-            lines.add("  … all steps: recovery-steps " + recovery.path("uid").asText());
+            lines.add("  … all steps: recovery-steps " + recovery.path("id").asText());
         }
         for (int i = Math.max(0, steps.size() - STEPS); i < steps.size(); i++) {
             JsonNode step = steps.path(i);

@@ -2,6 +2,7 @@ package io.quorate.hooks;
 
 import java.time.Duration;
 import java.util.Locale;
+import java.util.Optional;
 
 /**
  * What happens while a list of hooks runs, told as it happens. Those of a detached hook come from another thread, and
@@ -14,8 +15,18 @@ public sealed interface HookEvent {
     /** One sentence for the audit. */
     String describe();
 
+    /** The line for a timeline; empty if the event adds nothing to those of the individual hooks. */
+    default Optional<String> timelineStep() {
+        return Optional.of(describe());
+    }
+
     /** A list begins; {@code count} may be 0, then nothing but {@link ListFinished} follows. */
     record ListStarted(HookPoint point, int count) implements HookEvent {
+        @Override
+        public Optional<String> timelineStep() {
+            return Optional.empty();
+        }
+
         @Override
         public String describe() {
             return point.key()
@@ -73,6 +84,11 @@ public sealed interface HookEvent {
         @Override
         public HookPoint point() {
             return result.point();
+        }
+
+        @Override
+        public Optional<String> timelineStep() {
+            return result.fold(passed -> Optional.empty(), failed -> Optional.of(describe()));
         }
 
         @Override

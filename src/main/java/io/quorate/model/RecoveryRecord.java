@@ -2,6 +2,7 @@ package io.quorate.model;
 
 import java.time.Duration;
 import java.time.Instant;
+import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -150,7 +151,8 @@ public record RecoveryRecord(
         /** One sentence. */
         public String describe(InstanceKey primary) {
             return count.map(n -> Amount.of(n, "transaction")).orElse("a binary log range") + " that " + primary
-                    + " had written by " + executedBy + " did not arrive at any reachable replica: " + transactions;
+                    + " had written by " + executedBy.truncatedTo(ChronoUnit.MILLIS)
+                    + " did not arrive at any reachable replica: " + transactions;
         }
     }
 

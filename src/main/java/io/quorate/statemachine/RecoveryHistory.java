@@ -67,6 +67,14 @@ public record RecoveryHistory(
         return recoveries.stream().filter(r -> r.uid().equals(uid)).findFirst();
     }
 
+    /** Resolves what a user typed: a UID, or the number that messages show. */
+    public Optional<RecoveryRecord> byUidOrNumber(String text) {
+        return recovery(text)
+                .or(() -> recoveries.stream()
+                        .filter(r -> Long.toString(r.id()).equals(text))
+                        .findFirst());
+    }
+
     /** The steps of one recovery (or of a detection that bore its uid), oldest first. */
     public List<RecoveryStep> stepsOf(String uid) {
         return steps.stream().filter(s -> s.recoveryUid().equals(uid)).toList();

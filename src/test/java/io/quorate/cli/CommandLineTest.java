@@ -418,7 +418,7 @@ class CommandLineTest {
     }
 
     private static final String TAKEN_OVER =
-            "{\"UID\":\"u7\",\"RecoveryStartTimestamp\":\"2026-03-01\",\"AnalysisEntry\":"
+            "{\"Id\":7,\"UID\":\"u7\",\"RecoveryStartTimestamp\":\"2026-03-01\",\"AnalysisEntry\":"
                     + "{\"AnalyzedInstanceKey\":{\"Hostname\":\"db1\",\"Port\":3306},\"Analysis\":\"DeadMaster\","
                     + "\"CommandHint\":\"graceful-master-takeover\"}}";
 
@@ -434,6 +434,6 @@ class CommandLineTest {
         node.answer("graceful-master-takeover-auto/shop", Reply.error(500, "vetoed", TAKEN_OVER));
         assertThat(run("takeover", "shop")).isEqualTo(1);
         assertThat(terminal.complained()).isEqualTo("vetoed");
-        assertThat(terminal.printed()).isEqualTo("What was done: quorate-client recovery-steps u7");
+        assertThat(terminal.printed()).isEqualTo("What was done: quorate-client recovery-steps 7");
     }
 }

@@ -110,7 +110,7 @@ class ClusterDowntimesTest {
                         .json()
                         .path("Message")
                         .asText())
-                .startsWith("not yet confirmed");
+                .contains("not yet confirmed");
         assertThat(send("PUT", "clusters/nothing/downtime", "{\"reason\":\"x\"}")
                         .status())
                 .isEqualTo(404);

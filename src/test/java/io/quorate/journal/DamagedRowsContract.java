@@ -77,7 +77,7 @@ abstract class DamagedRowsContract {
     void reportsAMissingEventAtTheEnd() {
         String id = fiveEvents();
         store.sql("DELETE FROM journal_event WHERE sequence_nr = 5 AND " + TestStore.of(id));
-        assertThat(journal.replay(id).failure()).contains("damaged", id, "sequence number 5", "not there");
+        assertThat(journal.replay(id).failure()).contains("damaged", id, "sequence number 5", "is missing");
     }
 
     @Test

@@ -94,7 +94,7 @@ class SqliteDamageTest {
         JournalClient.Replay replay = replay();
         assertThat(replay.failure()).isEmpty();
         assertThat(replay.highest()).isZero();
-        assertThat(log.list).singleElement().asString().contains(file.toString(), "is gone");
+        assertThat(log.list).singleElement().asString().contains(file.toString(), "is missing");
         logger.detachAppender(log);
     }
 

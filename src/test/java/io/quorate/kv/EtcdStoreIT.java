@@ -95,7 +95,7 @@ class EtcdStoreIT extends StoreContract {
         try (KeyValueStore store = connect(NOBODY)) {
             assertThatThrownBy(() -> store.write(of("mysql/master/nobody", "db1", 5)))
                     .isInstanceOf(StoreException.class)
-                    .hasMessageContaining("127.0.0.1:1 does not answer");
+                    .hasMessageContaining("127.0.0.1:1 is unreachable");
         }
     }
 

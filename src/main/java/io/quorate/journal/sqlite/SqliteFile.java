@@ -51,7 +51,7 @@ public final class SqliteFile {
         if (!Files.exists(file)) {
             if (wasCreated) {
                 LOG.warn(
-                        "The journal {} is missing: this node starts empty. A Raft cluster member is"
+                        "The journal in {} is missing: this node starts empty. A Raft cluster member is"
                                 + " rebuilt by the other nodes; a standalone node has lost its state unless you"
                                 + " stop it now and restore a backup",
                         store);

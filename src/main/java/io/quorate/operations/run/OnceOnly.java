@@ -9,6 +9,7 @@ import io.quorate.operations.run.RequestBook.Known;
 import io.quorate.operations.run.RequestBook.New;
 import io.quorate.operations.run.RequestBook.Request;
 import io.quorate.statemachine.OperationBook.Entry;
+import java.time.temporal.ChronoUnit;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -86,8 +87,8 @@ final class OnceOnly {
     private static Refusal unknown(String id, Entry entry) {
         return new Refusal(
                 RefusalCode.OUTCOME_UNKNOWN,
-                entry.node() + " started the operation under request id " + id + " at " + entry.touchedAt()
-                        + " and has not recorded a result",
+                entry.node() + " started the operation under request id " + id + " at "
+                        + entry.touchedAt().truncatedTo(ChronoUnit.MILLIS) + " and has not recorded a result",
                 "check the servers; if the operation is still needed, retry with a new id");
     }
 

@@ -215,7 +215,7 @@ public final class DeadPrimaryPlanner {
             }
             if (contenders.isIncomparable(contender)) {
                 against.add(Objection.overridable("it read the binary log of "
-                        + contender.log().map(InstanceKey::toString).orElse("nobody")
+                        + contender.log().map(InstanceKey::toString).orElse("an unknown source")
                         + ", so its position cannot be compared with those of the other replicas"));
             }
             String tried = measurement.ruledOut().get(contender.key());

@@ -11,6 +11,7 @@ import io.quorate.recovery.plan.gate.Check;
 import io.quorate.recovery.plan.gate.Gate;
 import java.time.Duration;
 import java.time.Instant;
+import java.time.temporal.ChronoUnit;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
@@ -129,7 +130,7 @@ public final class RecoveryGate {
                         Gate.RUNNING_RECOVERY,
                         describe(r) + " is running",
                         "",
-                        "wait for it to finish; to see its progress: quorate-client recovery-steps " + r.uid()))
+                        "wait for it to finish; to see its progress: quorate-client recovery-steps " + r.id()))
                 .orElseGet(() -> Check.pass(Gate.RUNNING_RECOVERY, "no other recovery is running", ""));
     }
 
@@ -181,13 +182,15 @@ public final class RecoveryGate {
         Optional<Check> ofAll = topology.downtimeAt(now)
                 .map(d -> Check.fail(
                         Gate.DOWNTIME,
-                        "the whole cluster is downtimed: " + d.reason() + ", until " + d.ends(),
+                        "the whole cluster is downtimed: " + d.reason() + ", until "
+                                + d.ends().truncatedTo(ChronoUnit.MILLIS),
                         "begin-cluster-downtime",
                         "quorate-client end-cluster-downtime " + cluster()));
         return ofAll.or(() -> failed().flatMap(m -> m.annotations().ownDowntimeAt(now))
                         .map(d -> Check.fail(
                                 Gate.DOWNTIME,
-                                failure.key() + " is downtimed: " + d.reason() + ", until " + d.ends(),
+                                failure.key() + " is downtimed: " + d.reason() + ", until "
+                                        + d.ends().truncatedTo(ChronoUnit.MILLIS),
                                 "begin-downtime",
                                 "quorate-client end-downtime " + failure.key())))
                 .orElseGet(() -> Check.pass(Gate.DOWNTIME, failure.key() + " has no downtime", "begin-downtime"));
@@ -237,9 +240,10 @@ public final class RecoveryGate {
                         Gate.EARLIER_RECOVERY,
                         r.kind().replacesHead() && promoted(r)
                                 ? failure.key() + " was promoted by " + describe(r) + " and is not replaced before "
-                                        + r.activeUntil() + " unless that is acknowledged"
-                                : describe(r) + " blocks another until " + r.activeUntil()
-                                        + " unless it is acknowledged",
+                                        + r.activeUntil().truncatedTo(ChronoUnit.MILLIS)
+                                        + " unless that is acknowledged"
+                                : describe(r) + " blocks another until "
+                                        + r.activeUntil().truncatedTo(ChronoUnit.MILLIS) + " unless it is acknowledged",
                         r.isBrief() ? "" : "RecoveryPeriodBlockSeconds",
                         "quorate-client ack-cluster-recoveries " + cluster() + " --reason \"seen\"; else it ends in "
                                 + Duration.between(now, r.activeUntil()).toSeconds() + " s"))

@@ -136,7 +136,10 @@ final class FailedPrimaryChecks {
                         successor, HookContexts.aliasOf(assignment.topology().member(successor)), Optional.empty()));
         return CompletableFuture.supplyAsync(
                 () -> place.hooks()
-                        .run(HookPoint.FENCING, context, event -> place.record(event.describe()))
+                        .run(
+                                HookPoint.FENCING,
+                                context,
+                                event -> event.timelineStep().ifPresent(place::record))
                         .veto(),
                 place.with().hookIo());
     }

@@ -10,6 +10,7 @@ import io.quorate.operations.run.RequestBook.New;
 import io.quorate.operations.run.RequestBook.Request;
 import io.quorate.statemachine.OperationBook.Ending;
 import io.quorate.statemachine.OperationBook.Entry;
+import java.time.temporal.ChronoUnit;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -107,7 +108,8 @@ public final class OnRequest {
                 .<CompletionStage<A>>map(CompletableFuture::completedFuture)
                 .orElseGet(() -> CompletableFuture.failedFuture(
                         OutcomeUnknown.forGood(entry.node() + " began to " + entry.what() + " under request id "
-                                + request.id() + " at " + entry.touchedAt() + " and has not recorded a result; "
+                                + request.id() + " at " + entry.touchedAt().truncatedTo(ChronoUnit.MILLIS)
+                                + " and has not recorded a result; "
                                 + uid.map(known -> "see recovery " + known).orElse("see the recoveries since then")
                                 + ". The request is not repeated under this id")));
     }

@@ -93,7 +93,7 @@ public final class OwedHooks {
             hooks.run(
                     point,
                     values(point, context, owed.failure().key(), result),
-                    event -> journal.record(event.describe()));
+                    event -> event.timelineStep().ifPresent(journal::record));
         }
         var unused = with.log().propose(new SettleHooks(owed.uid()));
     }

@@ -198,10 +198,10 @@ class ReplicaTest {
 
     private static Stream<Replica.Command> ends() {
         return Stream.of(
-                new Replica.Disk(new LogWriter.Failed("the log's writer: the disk is full")),
+                new Replica.Disk(new LogWriter.Failed("the log writer: the disk is full")),
                 new Replica.Disk(new LogWriter.Recovered(LIFE, DurableState.EMPTY, Optional.empty())),
-                new Replica.Machine(new Applier.Broken("the log's writer wrote what cannot be applied")),
-                new Replica.ChildGone("log's writer"));
+                new Replica.Machine(new Applier.Broken("the log writer wrote what cannot be applied")),
+                new Replica.ChildGone("log writer"));
     }
 
     @ParameterizedTest
@@ -212,7 +212,7 @@ class ReplicaTest {
         replica.run(end);
         assertThat(replica.isAlive()).isFalse();
         assertThat(board.isStopped()).isTrue();
-        assertThat(board.failed()).isCompletedWithValueMatching(reason -> reason.contains("log's writer"));
+        assertThat(board.failed()).isCompletedWithValueMatching(reason -> reason.contains("log writer"));
         assertThatThrownBy(snapshot::join).hasCauseInstanceOf(NotProposed.class);
     }
 

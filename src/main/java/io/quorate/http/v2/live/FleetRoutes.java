@@ -80,7 +80,7 @@ public final class FleetRoutes {
 
     private Answer recovery(ApiRequest request) {
         RecoveryHistory history = ports.log().state().recoveries();
-        return history.recovery(request.path("uid"))
+        return history.byUidOrNumber(request.path("uid"))
                 .map(r -> Answer.bare(new RecoveryProgressJson().of(r, history.stepsOf(r.uid()))))
                 .orElseThrow(() -> new Rejected(
                         ProblemCode.UNKNOWN_RECOVERY, "no recovery has the uid '" + request.path("uid") + "'"));

@@ -11,6 +11,7 @@ import io.quorate.operations.plan.Planned.Refusal;
 import io.quorate.operations.plan.RefusalCode;
 import io.quorate.recovery.plan.PlannedChoice;
 import java.time.Duration;
+import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -73,7 +74,7 @@ final class PreFlight {
         Optional<Downtime> downtime = pair.target().annotations().ownDowntimeAt(look.now());
         downtime.ifPresent(d -> obstacle(
                 RefusalCode.WRONG_STATE,
-                target.key() + " is downtimed until " + d.ends() + ": " + d.reason(),
+                target.key() + " is downtimed until " + d.ends().truncatedTo(ChronoUnit.MILLIS) + ": " + d.reason(),
                 "run end-downtime, or choose another target"));
     }
 

@@ -230,17 +230,17 @@ public final class Recovery {
     }
 
     private Behavior<Command> onRegistered(Registered registered) {
-        return registered.outcome().fold(id -> prepare(registered.gates()), this::notAttempted);
+        return registered.outcome().fold(id -> prepare(id, registered.gates()), this::notAttempted);
     }
 
     // preparing
 
-    private Behavior<Command> prepare(List<Check> gates) {
+    private Behavior<Command> prepare(long id, List<Check> gates) {
         place.openJournal();
-        place.record("recovery " + assignment.uid() + " started on " + with.node()
+        place.record("recovery " + id + " started on " + with.node()
                 + assignment
                         .predecessor()
-                        .map(former -> ", resuming " + former.uid() + ", interrupted on " + former.node())
+                        .map(former -> ", resuming recovery " + former.id() + ", interrupted on " + former.node())
                         .orElse(""));
         if (!assignment.isForced()) {
             place.record("checks passed: "
@@ -400,7 +400,9 @@ public final class Recovery {
             return false;
         }
         CompletionStage<HookResult> ran = CompletableFuture.supplyAsync(
-                () -> place.hooks().run(point, values, event -> place.record(event.describe())), with.hookIo());
+                () -> place.hooks()
+                        .run(point, values, event -> event.timelineStep().ifPresent(place::record)),
+                with.hookIo());
         pipe(ran, HooksRan::new);
         return true;
     }

@@ -147,15 +147,15 @@ final class Takeover {
     }
 
     private Behavior<Command> onRegistered(Registered registered) {
-        return registered.outcome().fold(id -> begin(), why -> refused(RefusalCode.RECOVERY_RUNNING, why));
+        return registered.outcome().fold(this::begin, why -> refused(RefusalCode.RECOVERY_RUNNING, why));
     }
 
-    private Behavior<Command> begin() {
+    private Behavior<Command> begin(long id) {
         place.openJournal();
-        place.record("takeover " + assignment.uid() + " started on " + with.node() + ": "
+        place.record("takeover " + id + " started on " + with.node() + ": "
                 + assignment.failure().description()
                 + job.predecessor()
-                        .map(former -> ", resuming " + former.uid() + ", interrupted on " + former.node())
+                        .map(former -> ", resuming takeover " + former.id() + ", interrupted on " + former.node())
                         .orElse(""));
         Work work = job.begin(place);
         // Nobody can veto what is half done.
@@ -309,7 +309,9 @@ final class Takeover {
 
     private void runHooks(HookPoint point, HookValues values) {
         CompletionStage<HookResult> ran = CompletableFuture.supplyAsync(
-                () -> place.hooks().run(point, values, event -> place.record(event.describe())), with.hookIo());
+                () -> place.hooks()
+                        .run(point, values, event -> event.timelineStep().ifPresent(place::record)),
+                with.hookIo());
         pipe(ran, HooksRan::new);
     }
 

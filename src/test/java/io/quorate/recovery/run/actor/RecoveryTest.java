@@ -22,6 +22,7 @@ import io.quorate.recovery.run.HalfPromoted;
 import io.quorate.recovery.run.Incident;
 import io.quorate.statemachine.KeyValueChange;
 import io.quorate.statemachine.RecoveryChange;
+import io.quorate.statemachine.RecoveryHistory;
 import io.quorate.statemachine.Registrations;
 import java.time.Duration;
 import java.time.Instant;
@@ -80,6 +81,34 @@ class RecoveryTest {
                 .anyMatch(step -> step.startsWith("db3:3306 is not promoted: it has received 5 transactions fewer"));
         assertThat(incident.steps().get(incident.steps().size() - 1))
                 .matches("recovery finished, \\d+ ms after the decision");
+    }
+
+    @Test
+    void theTimelineNamesTheRecoveryByNumberAndOmitsEmptyHookLists() {
+        incident.recover();
+        assertThat(incident.points).contains(HookPoint.PRE_FAILOVER, HookPoint.POST_FAILOVER);
+        assertThat(incident.steps())
+                .noneMatch(step -> incident.points.stream().anyMatch(point -> step.startsWith(point.key())))
+                .noneMatch(step -> step.contains(incident.record().uid()))
+                .anyMatch(
+                        step -> step.startsWith("recovery " + incident.record().id() + " "));
+    }
+
+    @Test
+    void aRecoveryIsFoundByItsNumberOrItsUid() {
+        incident.recover();
+        RecoveryRecord recovery = incident.record();
+        RecoveryHistory history = incident.log.state().recoveries();
+        assertThat(history.byUidOrNumber(Long.toString(recovery.id()))).contains(recovery);
+        assertThat(history.byUidOrNumber(recovery.uid())).contains(recovery);
+        assertThat(history.byUidOrNumber(Long.toString(recovery.id() + 1))).isEmpty();
+    }
+
+    @Test
+    void aLossIsDatedToTheMillisecond() {
+        Instant at = Instant.parse("2026-01-01T12:00:00.123456789Z");
+        assertThat(new RecoveryRecord.Loss("a:1", Optional.of(1L), at).describe(key("db1")))
+                .contains("12:00:00.123Z");
     }
 
     @Test
