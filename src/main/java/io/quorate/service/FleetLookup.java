@@ -101,8 +101,8 @@ public record FleetLookup(Ports ports, int defaultPort) {
 
     public static RecoveryRecord recovery(ClusterState state, String uid) {
         return state.recoveries()
-                .recovery(uid)
-                .orElseThrow(() -> new Rejected(ProblemCode.UNKNOWN_RECOVERY, "no recovery has the uid '" + uid + "'"));
+                .byUidOrNumber(uid)
+                .orElseThrow(() -> new Rejected(ProblemCode.UNKNOWN_RECOVERY, "no recovery has the number or UID '" + uid + "'"));
     }
 
     /** The planners' input for the clusters of these servers, as last probed. */

@@ -67,7 +67,7 @@ public record Publication(FleetLookup fleet, Changes changes, HostNames hostName
                 .filter(RecoveryRecord::isRunning)
                 .filter(r -> r.failure().clusterName().equals(cluster.name()))
                 .findFirst()
-                .map(r -> "recovery " + r.uid() + " of " + cluster.alias()
+                .map(r -> "recovery " + r.id() + " of " + cluster.alias()
                         + " is running and will publish the new primary; retry when it has ended");
     }
 

@@ -106,21 +106,17 @@ public final class RaftKeys {
     public static final Key<String> PROBE_ASSIGNMENT = AREA.word("ProbeAssignment", "all", "all", "shared")
             .from(Origin.QUORATE)
             .restart()
-            .notYet()
             .says("Whether each node probes all servers, or the nodes share the work.");
     public static final Key<Integer> PROBE_OWNERS_PRIMARY = AREA.count("ProbeOwnersPrimary", 2)
             .atLeast(1)
             .from(Origin.QUORATE)
-            .notYet()
             .says("How many nodes probe each primary and intermediate source when the work is shared.");
     public static final Key<Integer> PROBE_OWNERS_REPLICA = AREA.count("ProbeOwnersReplica", 1)
             .atLeast(1)
             .from(Origin.QUORATE)
-            .notYet()
             .says("How many nodes probe each other server when the work is shared.");
     public static final Key<Map<String, String>> PROBE_DATA_CENTER_FALLBACK = AREA.mapping("ProbeDataCenterFallback")
             .from(Origin.QUORATE)
-            .notYet()
             .says("Maps a data center to the comma-separated data centers whose nodes probe its servers"
                     + " when its own nodes are down.");
 

@@ -189,18 +189,15 @@ public final class RecoveryKeys {
                     + " Hooks that end in `&` are exempt.");
     public static final Key<String> FAILURE_AGREEMENT = AREA.word("FailureAgreement", "leader", "leader", "quorum")
             .from(Origin.QUORATE)
-            .notYet("the leader's own view decides")
             .says("Which nodes must see the primary as dead: only the `leader`, as in orchestrator, or"
                     + " a `quorum`.");
     public static final Key<Integer> FAILURE_AGREEMENT_TIMEOUT_SECONDS = AREA.count(
                     "FailureAgreementTimeoutSeconds", 10)
             .atLeast(1)
             .from(Origin.QUORATE)
-            .notYet()
             .says("An undecided vote is reported as a problem after this time.");
     public static final Key<List<String>> FAILURE_AGREEMENT_CODES = AREA.texts("FailureAgreementCodes")
             .from(Origin.QUORATE)
-            .notYet()
             .says("Analysis codes that need agreement; empty = all whose recovery replaces a server.");
 
     private RecoveryKeys() {}
