@@ -65,7 +65,7 @@ final class Normalization {
             result = result.with(RaftKeys.RAFT_ADVERTISE, c.get(RaftKeys.RAFT_BIND));
         }
         if (c.get(RaftKeys.LOG_MODE).equals("auto")) {
-            result = result.with(RaftKeys.LOG_MODE, c.get(RaftKeys.RAFT_ENABLED) ? "raft" : "single");
+            result = result.with(RaftKeys.LOG_MODE, logMode(c));
         }
         if (c.get(RaftKeys.NODE_ID).isEmpty() && c.get(RaftKeys.RAFT_ENABLED)) {
             String advertised = result.get(RaftKeys.RAFT_ADVERTISE);
@@ -76,6 +76,15 @@ final class Normalization {
                             .orElse(advertised));
         }
         return result;
+    }
+
+    /** Single nodes on MySQL may have settings that a shared backend refuses, and must still start. */
+    private static String logMode(Configuration c) {
+        if (c.get(RaftKeys.RAFT_ENABLED)) {
+            return "raft";
+        }
+        boolean canShare = c.get(BackendKeys.BACKEND_DB).equals("mysql") && c.get(RecoveryKeys.FAILURE_AGREEMENT).equals("leader") && c.get(RaftKeys.PROBE_ASSIGNMENT).equals("all");
+        return canShare ? "shared" : "single";
     }
 
     private static Configuration paths(Configuration c) {

@@ -1,5 +1,6 @@
 package io.quorate.config;
 
+import io.quorate.settings.BackendKeys;
 import io.quorate.config.Finding.Severity;
 import io.quorate.settings.HttpSecurityKeys;
 import io.quorate.settings.Key;
@@ -63,6 +64,12 @@ public final class TlsFileChecks {
         identity(mysql, TopologyKeys.MYSQL_TOPOLOGY_SSL_CERT_FILE, TopologyKeys.MYSQL_TOPOLOGY_SSL_PRIVATE_KEY_FILE);
         if (!c.get(TopologyKeys.MYSQL_TOPOLOGY_SSL_SKIP_VERIFY)) {
             read(mysql, TopologyKeys.MYSQL_TOPOLOGY_SSL_CA_FILE, Pem::certificates);
+        }
+        if (c.get(BackendKeys.BACKEND_DB).equals("mysql") && c.get(BackendKeys.MYSQL_ORCHESTRATOR_USE_MUTUAL_TLS)) {
+            identity(Severity.ERROR, BackendKeys.MYSQL_ORCHESTRATOR_SSL_CERT_FILE, BackendKeys.MYSQL_ORCHESTRATOR_SSL_PRIVATE_KEY_FILE);
+            if (!c.get(BackendKeys.MYSQL_ORCHESTRATOR_SSL_SKIP_VERIFY)) {
+                read(Severity.ERROR, BackendKeys.MYSQL_ORCHESTRATOR_SSL_CA_FILE, Pem::certificates);
+            }
         }
         if (!c.get(PublishingKeys.CONSUL_ADDRESS).isEmpty() && !c.get(PublishingKeys.CONSUL_SKIP_VERIFY)) {
             read(Severity.ERROR, PublishingKeys.CONSUL_CA_FILE, Pem::certificates);

@@ -4,6 +4,7 @@ import akka.actor.AbstractExtensionId;
 import akka.actor.ExtendedActorSystem;
 import akka.actor.Extension;
 import io.quorate.journal.mysql.MysqlStore;
+import io.quorate.journal.sqlite.MemoryStore;
 import io.quorate.journal.sqlite.SqliteStore;
 import io.quorate.journal.store.JournalStore;
 import io.quorate.journal.store.StoreSettings;
@@ -60,6 +61,7 @@ final class OpenStores implements Extension {
         Executor reading = system.dispatchers().lookup(settings.dispatcher());
         JournalStore store = switch (settings.kind()) {
             case SQLITE -> new SqliteStore(settings);
+            case MEMORY -> new MemoryStore();
             case MYSQL -> new MysqlStore(settings);
         };
         AsyncStore created = new AsyncStore(store, settings, writing, reading);

@@ -36,7 +36,7 @@ public record SnapshotEncoding(int size, Source source) {
         return out.toByteArray();
     }
 
-    void writeTo(OutputStream out) {
+    public void writeTo(OutputStream out) {
         write(source, out);
     }
 

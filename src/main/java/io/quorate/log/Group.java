@@ -14,6 +14,11 @@ public interface Group {
 
     GroupStatus status();
 
+    /** False for nodes that share a backend: they have a leader, but no membership to change. */
+    default boolean isRaft() {
+        return true;
+    }
+
     /**
      * Whether this node leads at this very instant: no other node of the group can lead now. Costs no message. To be asked
      * last, just before answering.

@@ -15,11 +15,11 @@ import io.quorate.statemachine.Transition;
 import java.util.Optional;
 
 /** What a single node's journal adds up to: the state, and what was answered to requests with a name. */
-record Kept(ClusterState state, Sessions sessions) implements StreamedSnapshot {
+public record Kept(ClusterState state, Sessions sessions) implements StreamedSnapshot {
 
-    static final Kept EMPTY = new Kept(ClusterState.EMPTY, Sessions.EMPTY);
+    public static final Kept EMPTY = new Kept(ClusterState.EMPTY, Sessions.EMPTY);
 
-    Kept {
+    public Kept {
         sessions = sessions.extended();
     }
 
@@ -33,7 +33,12 @@ record Kept(ClusterState state, Sessions sessions) implements StreamedSnapshot {
                 new BinaryOut(256).putBytes(sessions.encode()).toArray(), out -> StateCodec.encode(state, out));
     }
 
-    Kept with(Object event) {
+    /** Older snapshots are states without requests. */
+    public static Kept fromSnapshot(Object stored) {
+        return stored instanceof ClusterState alone ? new Kept(alone, Sessions.EMPTY) : (Kept) stored;
+    }
+
+    public Kept with(Object event) {
         Change change = event instanceof Requested requested ? requested.change() : (Change) event;
         return with(event, change.applyTo(state));
     }

@@ -13,13 +13,13 @@ import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** The checks around every proposal, shared by the single-node log and the Raft log. Thread-safe. */
-final class ProposalPipeline {
+/** The checks around every proposal, shared by all logs. Thread-safe. */
+public final class ProposalPipeline {
 
     private static final Logger LOG = LoggerFactory.getLogger(ProposalPipeline.class);
 
     /** Commits and applies a change, and completes with its encoded {@link Results result}. */
-    interface Committer {
+    public interface Committer {
         CompletionStage<Bytes> commit(ValidatedChange change, Optional<RequestId> request);
     }
 
@@ -29,7 +29,7 @@ final class ProposalPipeline {
     private final QuotaGuard guard;
     private final HistoryTrimmer trimmer;
 
-    ProposalPipeline(ReplicatedLog log, Committer committer, Supplier<StoreQuota> quota, InstantSource clock) {
+    public ProposalPipeline(ReplicatedLog log, Committer committer, Supplier<StoreQuota> quota, InstantSource clock) {
         this.log = log;
         this.committer = committer;
         this.quota = quota;
@@ -38,7 +38,7 @@ final class ProposalPipeline {
     }
 
     /** For the node's own work, such as a failover, which the quota never holds up. */
-    CompletionStage<Outcome> propose(Change change, Optional<String> requestId) {
+    public CompletionStage<Outcome> propose(Change change, Optional<String> requestId) {
         try {
             return commit(ValidatedChange.of(change, log.state()), requestId.map(RequestId::new));
         } catch (ChangeRejected e) {
@@ -48,7 +48,7 @@ final class ProposalPipeline {
         }
     }
 
-    CompletionStage<Outcome> proposeForClient(Change change, Optional<String> requestId) {
+    public CompletionStage<Outcome> proposeForClient(Change change, Optional<String> requestId) {
         Optional<RequestId> request = requestId.map(RequestId::new);
         try {
             ValidatedChange valid = ValidatedChange.of(change, log.state());

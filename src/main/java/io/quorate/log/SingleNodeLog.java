@@ -224,25 +224,15 @@ public final class SingleNodeLog implements ReplicatedLog {
         /** All that came while the changes before were being written is written together. */
         private Effect<Object, Kept> onTake(Kept current) {
             isTold.set(false);
-            List<Object> events = new ArrayList<>();
+            ChangeBatch batch = new ChangeBatch(current, clock.millis());
             Map<Long, Bytes> outcomes = new LinkedHashMap<>();
-            Kept next = current;
             while (outcomes.size() < MOST_TOGETHER && !waiting.isEmpty()) {
                 Proposal proposal = waiting.remove();
-                Optional<Bytes> known = proposal.request().flatMap(next::resultOf);
-                if (known.isPresent()) {
-                    outcomes.put(proposal.number(), known.get());
-                    continue;
-                }
-                Transition transition = proposal.change().applyTo(next.state());
-                outcomes.put(proposal.number(), Results.encode(transition.outcome()));
-                if (proposal.request().isPresent() || transition.outcome().isDone()) {
-                    Object event = event(proposal);
-                    events.add(event);
-                    bytesSinceSnapshot += proposal.bytes();
-                    next = next.with(event, transition);
-                }
-            }
+                int before = batch.events().size();
+outcomes.put(proposal.number(), batch.add(proposal.change(), proposal.request()));
+if (batch.events().size() > before) { bytesSinceSnapshot += proposal.bytes(); }
+}
+List<Object> events = batch.events();
             if (!waiting.isEmpty()) {
                 actor.ifPresent(SingleNodeLog.this::callFor);
             }
@@ -253,12 +243,6 @@ public final class SingleNodeLog implements ReplicatedLog {
                         outcomes.forEach(this::answer);
                         onApplied.forEach(listener -> listener.accept(applied.state()));
                     });
-        }
-
-        private Object event(Proposal proposal) {
-            return proposal.request()
-                    .<Object>map(id -> new Requested(id, proposal.change(), clock.millis()))
-                    .orElse(proposal.change());
         }
 
         private void answer(long number, Bytes outcome) {
@@ -273,7 +257,6 @@ public final class SingleNodeLog implements ReplicatedLog {
             return newEventHandlerBuilder().forAnyState().onAnyEvent(Kept::with);
         }
 
-        /** Older snapshots are states without requests. */
         @Override
         public SnapshotAdapter<Kept> snapshotAdapter() {
             return new SnapshotAdapter<>() {
@@ -284,7 +267,7 @@ public final class SingleNodeLog implements ReplicatedLog {
 
                 @Override
                 public Kept fromJournal(Object stored) {
-                    return stored instanceof ClusterState alone ? new Kept(alone, Sessions.EMPTY) : (Kept) stored;
+                    return Kept.fromSnapshot(stored);
                 }
             };
         }

@@ -16,7 +16,7 @@ import java.nio.charset.StandardCharsets;
  *
  * @param change as decoded, which is what a replay of the log applies
  */
-record ValidatedChange(Change change, Bytes encoded) {
+public record ValidatedChange(Change change, Bytes encoded) {
 
     /** An acknowledgement is copied into every recovery that it covers. */
     static final int LONGEST_ACKNOWLEDGEMENT = 4_096;

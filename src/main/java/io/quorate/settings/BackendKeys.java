@@ -13,18 +13,17 @@ public final class BackendKeys {
     public static final Key<String> SQLITE3_DATA_FILE = AREA.text("SQLite3DataFile")
             .restart()
             .says("Locates a single node's SQLite database: `NAME.db` gives `NAME-log.db` in the same"
-                    + " directory, so that orchestrator's file is untouched. `:memory:` gives"
-                    + " `quorate-log.db` in the working directory.");
++ " directory, so that orchestrator's file is untouched. `:memory:` stores nothing, unless"
++ " an earlier release left `quorate-log.db` in the working directory.");
     public static final Key<Boolean> SKIP_ORCHESTRATOR_DATABASE_UPDATE = AREA.flag(
                     "SkipOrchestratorDatabaseUpdate", false)
             .restart()
-            .notYet()
-            .says("Do not create or upgrade the backend schema at start-up.");
+            .says("Refuse to start instead of creating the MySQL schema or journal. The lease tables are"
++ " still added to an existing journal.");
     public static final Key<Boolean> PANIC_IF_DIFFERENT_DATABASE_DEPLOY = AREA.flag(
                     "PanicIfDifferentDatabaseDeploy", false)
             .restart()
-            .notYet()
-            .says("Refuse to start if another version created the backend schema.");
+            .says("Like `SkipOrchestratorDatabaseUpdate`. Tables of a newer version are always refused.");
     public static final Key<String> MYSQL_ORCHESTRATOR_HOST =
             AREA.text("MySQLOrchestratorHost").restart().says("Host of the MySQL backend; empty = this machine.");
     public static final Key<Integer> MYSQL_ORCHESTRATOR_PORT =
@@ -42,47 +41,47 @@ public final class BackendKeys {
     public static final Key<Integer> MYSQL_ORCHESTRATOR_MAX_POOL_CONNECTIONS = AREA.count(
                     "MySQLOrchestratorMaxPoolConnections", 128)
             .restart()
-            .says("Maximum number of backend connections. Currently ignored: the backend uses its"
-                    + " built-in pool size.");
+            .says("Maximum number of backend connections; 0 = no limit. `LogMode` `shared` uses one; the"
++ " other modes use up to four and need three.");
     public static final Key<Integer> MYSQL_ORCHESTRATOR_READ_TIMEOUT_SECONDS = AREA.count(
                     "MySQLOrchestratorReadTimeoutSeconds", 30)
             .restart()
-            .says("Read timeout for the backend. Currently ignored: the backend uses its built-in" + " timeouts.");
+            .says("How long to wait for an answer from the backend before dropping the connection; 0 = a"
++ " day.");
     public static final Key<Boolean> MYSQL_ORCHESTRATOR_REJECT_READ_ONLY = AREA.flag(
                     "MySQLOrchestratorRejectReadOnly", false)
             .restart()
-            .notYet()
-            .says("Drop a connection after a read-only error, for a backend behind a failover proxy.");
+            .says("Drop the connection to a backend with `read_only` set, even if the account may write"
++ " there. A failed write always drops it.");
     public static final Key<Boolean> MYSQL_ORCHESTRATOR_USE_MUTUAL_TLS = AREA.flag(
                     "MySQLOrchestratorUseMutualTLS", false)
             .restart()
-            .notYet("TLS to the backend is not enforced")
             .says("Use TLS to the backend, with a client certificate if one is set.");
     public static final Key<String> MYSQL_ORCHESTRATOR_SSL_PRIVATE_KEY_FILE = AREA.text(
                     "MySQLOrchestratorSSLPrivateKeyFile")
             .restart()
-            .notYet()
             .says("Client private key for the backend (PEM).");
     public static final Key<String> MYSQL_ORCHESTRATOR_SSL_CERT_FILE = AREA.text("MySQLOrchestratorSSLCertFile")
             .restart()
-            .notYet()
             .says("Client certificate for the backend (PEM).");
     public static final Key<String> MYSQL_ORCHESTRATOR_SSL_CA_FILE = AREA.text("MySQLOrchestratorSSLCAFile")
             .restart()
-            .notYet()
             .says("CA certificates that verify the backend (PEM).");
     public static final Key<Boolean> MYSQL_ORCHESTRATOR_SSL_SKIP_VERIFY = AREA.flag(
                     "MySQLOrchestratorSSLSkipVerify", false)
             .restart()
-            .notYet()
             .says("Do not verify the backend's certificate.");
     public static final Key<Integer> MYSQL_ORCHESTRATOR_MAX_ALLOWED_PACKET = AREA.integer(
                     "MySQLOrchestratorMaxAllowedPacket", -1)
             .atLeast(-1)
             .from(Origin.PERCONA)
             .restart()
-            .notYet()
-            .says("Largest packet in bytes; -1 = the driver's default, 0 = ask the server.");
+            .says("Largest packet to the backend in bytes, counted as 1 MiB at least; -1 or 0 = the"
++ " server's limit.");
+    public static final Key<Boolean> BACKEND_ALLOW_UNSAFE_DURABILITY = AREA.flag("BackendAllowUnsafeDurability", false).from(Origin.QUORATE).restart()
+ .says("Accept a MySQL backend whose `innodb_flush_log_at_trx_commit` or `sync_binlog` is not 1." + " A crash of its host can then lose acknowledged changes.");
+    public static final Key<Integer> BACKEND_LEASE_MILLIS = AREA.count("BackendLeaseMillis", 2500).between(1000, 60_000).from(Origin.QUORATE).restart()
+ .says("On a shared backend, how long the leader may be silent before another node takes over.");
     public static final Key<Integer> MYSQL_CONNECT_TIMEOUT_SECONDS = AREA.count("MySQLConnectTimeoutSeconds", 2)
             .restart()
             .atLeast(1)

@@ -73,6 +73,8 @@ class ChecksTest {
             StatusEndpoint                             | {`StatusEndpoint`: `status`}
             DiscoverySeeds                             | {`DiscoverySeeds`: [`a:b:c`]}
             LogMode                                    | {`LogMode`: `raft`}
+            LogMode                                    | {`LogMode`: `shared`, `RaftEnabled`: true, `RaftDataDir`: `/d`}
+            BackendLeaseMillis                         | {`LogMode`: `single`, `BackendLeaseMillis`: 5000}
             LogMode                                    | {`LogMode`: `single`, `RaftEnabled`: true, `RaftDataDir`: `/d`}
             LogMode                                    | {`LogMode`: `shared`, `BackendDB`: `sqlite`, `SQLite3DataFile`: `x`}
             ProbeTimeoutSeconds                        | {`ProbeTimeoutSeconds`: 2}

@@ -227,7 +227,7 @@ abstract class MysqlContract {
         try {
             ActorSystem refused = store.start();
             assertThat(new JournalClient(refused).replay("p").failure())
-                    .contains("innodb_flush_log_at_trx_commit is 2", "allow-unsafe-durability");
+                    .contains("innodb_flush_log_at_trx_commit is 2", "BackendAllowUnsafeDurability");
             TestKit.shutdownActorSystem(refused);
             ActorSystem accepted = store.start("quorate.journal.store.mysql.allow-unsafe-durability = on");
             assertThat(new JournalClient(accepted).write("p", 1, "a")).containsExactly("ok 1");

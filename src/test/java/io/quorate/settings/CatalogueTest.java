@@ -108,7 +108,7 @@ class CatalogueTest {
                         "FailureAgreement=leader",
                         "FailureAgreementTimeoutSeconds=10",
                         "FailureAgreementCodes=[]",
-                        "LogMode=auto",
+                        "LogMode=auto", "BackendAllowUnsafeDurability=false", "BackendLeaseMillis=2500",
                         "NodeId=",
                         "RaftElectionTimeoutMillis=1000",
                         "RaftHeartbeatMillis=0",

@@ -1,5 +1,8 @@
 package io.quorate.app.log;
 
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+import io.quorate.config.mapping.ToJournal;
 import akka.actor.typed.javadsl.ActorContext;
 import io.quorate.app.process.NodeIdentity;
 import io.quorate.config.Configuration;
@@ -16,9 +19,12 @@ import java.util.concurrent.CompletionStage;
 /** The log of a node that is alone. */
 public final class SingleLogProvider implements LogProvider {
 
+    private static final Logger LOG = LoggerFactory.getLogger(SingleLogProvider.class);
+
     private final SingleNodeLog log;
 
     public SingleLogProvider(Configuration configuration, InstantSource clock) {
+ToJournal.fileInsteadOfMemory(configuration).ifPresent(file -> LOG.warn("SQLite3DataFile is :memory:, but {} exists and is used; delete the file to run in memory", file));
         log = new SingleNodeLog(
                 NodeIdentity.hostname(),
                 clock,

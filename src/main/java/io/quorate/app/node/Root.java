@@ -12,6 +12,7 @@ import io.quorate.app.log.JoinFailure;
 import io.quorate.app.log.Joiner;
 import io.quorate.app.log.LogProvider;
 import io.quorate.app.log.RaftLogProvider;
+import io.quorate.app.log.SharedLogProvider;
 import io.quorate.app.log.SingleLogProvider;
 import io.quorate.app.process.ErrorText;
 import io.quorate.app.process.NodeIdentity;
@@ -20,7 +21,6 @@ import io.quorate.audit.Audit;
 import io.quorate.config.Configuration;
 import io.quorate.config.LiveConfiguration;
 import io.quorate.config.mapping.ToHttp;
-import io.quorate.config.mapping.ToRaft;
 import io.quorate.discovery.DiscoverySeeds;
 import io.quorate.http.server.HttpServer;
 import io.quorate.log.Group;
@@ -96,6 +96,7 @@ final class Root {
     private final Configuration configuration;
     private final Promises promises;
     private final InstantSource clock = InstantSource.system();
+    private final NodeIdentity identity;
     private final LogProvider keeper;
     private final ReplicatedLog log;
     private final NodeMode duties;
@@ -111,9 +112,12 @@ final class Root {
         this.configuration = live.current();
         this.promises = promises;
         this.duties = duties;
-        this.keeper = ToRaft.isGroup(configuration)
-                ? new RaftLogProvider(configuration)
-                : new SingleLogProvider(configuration, clock);
+        this.identity = new NodeIdentity(configuration, clock);
+this.keeper = switch (configuration.get(RaftKeys.LOG_MODE)) {
+case "raft" -> new RaftLogProvider(configuration);
+case "shared" -> new SharedLogProvider(configuration, context.getSystem().settings().config(), identity, clock);
+default -> new SingleLogProvider(configuration, clock);
+};
         this.log = keeper.log();
         this.samples = new ProbeSamples(configuration.duration(DiscoveryKeys.DISCOVERY_COLLECTION_RETENTION_SECONDS));
     }
@@ -151,7 +155,10 @@ final class Root {
     }
 
     static Behavior<Command> create(LiveConfiguration configuration, NodeMode duties, Promises promises) {
-        return Behaviors.setup(context -> new Root(context, configuration, duties, promises).openLog());
+        return Behaviors.setup(context -> {
+try { return new Root(context, configuration, duties, promises).openLog(); }
+catch (IllegalArgumentException e) { promises.fail(ErrorText.of(e)); return Behaviors.stopped(); }
+});
     }
 
     // ---- in the order of starting
@@ -167,7 +174,6 @@ final class Root {
     }
 
     private Behavior<Command> startParts() {
-        NodeIdentity identity = new NodeIdentity(configuration, clock);
         LiveReadModel readModel = new LiveReadModel(
                 log,
                 new ClusterNaming(new TreeMap<>(configuration.get(ClassificationKeys.CLUSTER_NAME_TO_ALIAS))),
@@ -280,7 +286,7 @@ final class Root {
                             new IllegalStateException("the node listens at a socket: " + server.listensAt()));
         }
         promises.seat().complete(keeper.seat());
-        keeper.seat().ifPresent(seat -> {
+        keeper.seat().filter(LocalMember::isRaft).ifPresent(seat -> {
             joiner = Joiner.start(configuration, seat.group(), duties);
             Duration limit = configuration.duration(RaftKeys.RAFT_JOIN_TIMEOUT_SECONDS);
             if (!limit.isZero()) {

@@ -1,5 +1,8 @@
 package io.quorate.config.mapping;
 
+import java.time.Duration;
+import java.nio.file.Files;
+import java.util.Optional;
 import com.typesafe.config.Config;
 import com.typesafe.config.ConfigFactory;
 import io.quorate.config.Configuration;
@@ -24,12 +27,11 @@ public final class ToJournal {
         values.put("akka.persistence.snapshot-store.plugin", "quorate.snapshot-store");
         for (String store : STORES) {
             if (isMysql(c)) {
-                values.put(store + "kind", "mysql");
-                values.put(store + "mysql.url", url(c));
-                values.put(store + "mysql.user", c.get(BackendKeys.MYSQL_ORCHESTRATOR_USER));
-                values.put(
-                        store + "mysql.password",
-                        c.get(BackendKeys.MYSQL_ORCHESTRATOR_PASSWORD).reveal());
+mysql(c).forEach((key, value) -> values.put(store + key, value));
+// Akka must not give up on a write before the driver does.
+values.put(store.replaceFirst("store\\.$", "circuit-breaker.call-timeout"), Math.max(60, 2 * readTimeoutSeconds(c)) + "s");
+} else if (isInMemory(c)) {
+values.put(store + "kind", "memory");
             } else {
                 values.put(store + "kind", "sqlite");
                 values.put(store + "sqlite.file", file(c).toString());
@@ -38,8 +40,56 @@ public final class ToJournal {
         return ConfigFactory.parseMap(values, "configuration file");
     }
 
+    private static Map<String, Object> mysql(Configuration c) {
+        Map<String, Object> values = new HashMap<>();
+        values.put("kind", "mysql");
+        values.put("mysql.url", url(c));
+        values.put("mysql.password", c.get(BackendKeys.MYSQL_ORCHESTRATOR_PASSWORD).reveal());
+values.put("mysql.user", c.get(BackendKeys.MYSQL_ORCHESTRATOR_USER));
+values.put("mysql.reject-read-only", c.get(BackendKeys.MYSQL_ORCHESTRATOR_REJECT_READ_ONLY));
+values.put("mysql.max-packet-bytes", c.get(BackendKeys.MYSQL_ORCHESTRATOR_MAX_ALLOWED_PACKET));
+values.put("mysql.tls.required", c.get(BackendKeys.MYSQL_ORCHESTRATOR_USE_MUTUAL_TLS));
+values.put("mysql.tls.ca", c.get(BackendKeys.MYSQL_ORCHESTRATOR_SSL_CA_FILE));
+values.put("mysql.tls.certificate", c.get(BackendKeys.MYSQL_ORCHESTRATOR_SSL_CERT_FILE));
+values.put("mysql.tls.private-key", c.get(BackendKeys.MYSQL_ORCHESTRATOR_SSL_PRIVATE_KEY_FILE));
+values.put("mysql.tls.skip-verify", c.get(BackendKeys.MYSQL_ORCHESTRATOR_SSL_SKIP_VERIFY));
+
+        values.put("mysql.socket-timeout", readTimeoutSeconds(c) + "s");
+        values.put("mysql.create-schema", !c.get(BackendKeys.SKIP_ORCHESTRATOR_DATABASE_UPDATE) && !c.get(BackendKeys.PANIC_IF_DIFFERENT_DATABASE_DEPLOY));
+        // Otherwise the system property of the same meaning applies.
+        if (c.get(BackendKeys.BACKEND_ALLOW_UNSAFE_DURABILITY)) {
+            values.put("mysql.allow-unsafe-durability", true);
+        }
+        // The writer and the named lock take one connection each, and there are two readers by default.
+        int connections = c.get(BackendKeys.MYSQL_ORCHESTRATOR_MAX_POOL_CONNECTIONS);
+        if (connections > 0 && connections < 4) {
+            values.put("read-connections", 1);
+        }
+        return values;
+    }
+
+    private static long readTimeoutSeconds(Configuration c) {
+        long longest = Duration.ofDays(1).toSeconds();
+        int seconds = c.get(BackendKeys.MYSQL_ORCHESTRATOR_READ_TIMEOUT_SECONDS);
+        return seconds == 0 ? longest : Math.min(longest, seconds);
+    }
+
+    private static boolean asksForMemory(Configuration c) {
+        return !isMysql(c) && !ToRaft.isGroup(c) && c.get(BackendKeys.SQLITE3_DATA_FILE).contains(":memory:");
+    }
+
+    private static boolean isInMemory(Configuration c) {
+        return asksForMemory(c) && fileInsteadOfMemory(c).isEmpty();
+    }
+
+    /** The file that an earlier release wrote for {@code :memory:}. It is used for as long as it exists. */
+    public static Optional<Path> fileInsteadOfMemory(Configuration c) {
+        return asksForMemory(c) ? Optional.of(file(c)).filter(Files::exists) : Optional.empty();
+    }
+
     /** What people are told of the database: a file, or {@code host:port/schema}. */
     public static String description(Configuration c) {
+if (isInMemory(c)) { return ":memory:"; }
         return isMysql(c)
                 ? c.get(BackendKeys.MYSQL_ORCHESTRATOR_HOST) + ":" + c.get(BackendKeys.MYSQL_ORCHESTRATOR_PORT) + "/"
                         + c.get(BackendKeys.MYSQL_ORCHESTRATOR_DATABASE)
@@ -51,8 +101,7 @@ public final class ToJournal {
     }
 
     /**
-     * In a group, a file of its own in {@code RaftDataDir}. Alone, the old systems' SQLite file holds their tables; ours lies beside it, so that one can go back. Their in-memory
-     * database has no place in a log that must survive, and falls back to the working directory.
+     * In a group, a file of its own in {@code RaftDataDir}. Alone, the old systems' SQLite file holds their tables; ours lies beside it, so that one can go back.
      */
     private static Path file(Configuration c) {
         if (ToRaft.isGroup(c)) {

@@ -38,6 +38,7 @@ import io.quorate.http.v2.live.FleetRoutes;
 import io.quorate.http.v2.live.MembershipRoutes;
 import io.quorate.http.v2.resources.Resources;
 import io.quorate.service.Services;
+import io.quorate.service.port.LocalMember;
 import io.quorate.service.port.Ports;
 
 /** All endpoints under {@code /api/}, area by area. */
@@ -76,7 +77,7 @@ public final class ApiRoutes {
         new ProxyCheckRoutes(ports, lookup).addTo(table);
         new HealthRoutes(ports).addTo(table);
         new RaftRoutes(ports.seat()).addTo(table);
-        ports.seat()
+        ports.seat().filter(LocalMember::isRaft)
                 .flatMap(seat -> lasting.leading().map(since -> new MembershipRoutes(seat, since, system)))
                 .ifPresent(routes -> routes.addTo(table));
         new MetricsRoutes(ports, lookup).addTo(table);

@@ -158,11 +158,11 @@ public final class Call implements Requester {
         return user;
     }
 
-    @Override
     public boolean mayWrite() {
         return mayWrite;
     }
 
+    @Override
     public String id() {
         return id;
     }

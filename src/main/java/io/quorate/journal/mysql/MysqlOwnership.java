@@ -72,7 +72,7 @@ final class MysqlOwnership {
     }
 
     /** Named locks are one namespace per server and at most 64 characters long, hence a hash of the schema's name. */
-    private static String lockName(String schema) {
+    static String lockName(String schema) {
         return "'quorate-journal-" + UUID.nameUUIDFromBytes(schema.getBytes(StandardCharsets.UTF_8)) + "'";
     }
 

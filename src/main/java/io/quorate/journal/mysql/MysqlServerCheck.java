@@ -2,24 +2,43 @@ package io.quorate.journal.mysql;
 
 import io.quorate.journal.store.JournalException;
 import io.quorate.journal.store.Session;
+import io.quorate.journal.store.StoreSettings;
 import java.sql.SQLException;
+import java.util.Set;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /** Whether a server keeps what it acknowledges, and how large a packet it takes. */
-final class MysqlServerCheck {
+public final class MysqlServerCheck {
 
     private static final Logger LOG = LoggerFactory.getLogger(MysqlServerCheck.class);
 
+    /** Room in a packet for what surrounds a payload. */
+    private static final int PACKET_OVERHEAD = 64 * 1024;
+
+    private static final int SMALLEST_PACKET_LIMIT = 1024 * 1024;
+
     private MysqlServerCheck() {}
 
-    /** Returns {@code max_allowed_packet} in bytes. Throws when the server may lose commits and this is not allowed. */
-    static int check(String store, Session session, boolean allowUnsafe) throws SQLException {
+    /** Returns the largest payload in bytes. Throws when the server may lose commits and this is not allowed. */
+    public static int check(String store, Session session, StoreSettings.Mysql settings) throws SQLException {
+boolean allowUnsafe = settings.allowUnsafeDurability();
         require(store, session, "innodb_flush_log_at_trx_commit", allowUnsafe);
         if (!session.text("SELECT @@global.log_bin").equals("0")) {
             require(store, session, "sync_binlog", allowUnsafe);
         }
-        return (int) Math.min(Integer.MAX_VALUE, Long.parseLong(session.text("SELECT @@max_allowed_packet")));
+        return (int) Math.min(packetLimit(settings), Long.parseLong(session.text("SELECT @@max_allowed_packet"))) - PACKET_OVERHEAD;
+    }
+
+    static int packetLimit(StoreSettings.Mysql settings) {
+        return settings.maxPacketBytes() > 0 ? Math.max(SMALLEST_PACKET_LIMIT, settings.maxPacketBytes()) : Integer.MAX_VALUE;
+    }
+
+    /** An account with SUPER can write to a demoted primary, where the write would be lost. */
+    public static void rejectReadOnly(Session session, StoreSettings.Mysql settings) throws SQLException {
+        if (settings.rejectReadOnly() && !Set.of("0", "OFF").contains(session.text("SELECT @@global.read_only"))) {
+            throw new SQLException("the server is read-only, and MySQLOrchestratorRejectReadOnly is set", "HY000", 1290);
+        }
     }
 
     private static void require(String store, Session session, String variable, boolean allowUnsafe)
@@ -33,7 +52,7 @@ final class MysqlServerCheck {
         if (!allowUnsafe) {
             throw new JournalException(finding + ". Set it to 1 (SET GLOBAL " + variable
                     + " = 1, and in the server's configuration file), or accept the loss with the setting"
-                    + " store.mysql.allow-unsafe-durability = on.");
+                    + " BackendAllowUnsafeDurability.");
         }
         LOG.warn("Unsafe by configuration: {}", finding);
     }

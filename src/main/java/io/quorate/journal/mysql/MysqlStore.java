@@ -27,8 +27,6 @@ public final class MysqlStore implements JournalStore {
 
     private static final Logger LOG = LoggerFactory.getLogger(MysqlStore.class);
 
-    /** Room in a packet for what surrounds a payload. */
-    private static final int PACKET_OVERHEAD = 64 * 1024;
 
     /** What is there only while the store is open. */
     private record Open(MysqlOwnership ownership, HikariDataSource readers, int largestPayload) {}
@@ -44,10 +42,9 @@ public final class MysqlStore implements JournalStore {
     private @Nullable Session writer;
 
     public MysqlStore(StoreSettings settings) {
-        MysqlUrl url = MysqlUrl.parse(settings.mysql().url());
         this.settings = settings;
         this.connections = new MysqlConnections(settings.mysql());
-        this.name = "MySQL schema " + url.schema() + " at " + url.authority();
+        this.name = connections.name();
     }
 
     @Override
@@ -63,17 +60,19 @@ public final class MysqlStore implements JournalStore {
         MysqlOwnership ownership = new MysqlOwnership(name, connections);
         boolean done = false;
         try {
-            Session session = ownership.lock();
-            int packet = MysqlServerCheck.check(name, session, settings.mysql().allowUnsafeDurability());
-            Schema.ensure(name, session, MysqlTables.ALL, OwnerIdentity.now());
+            connections.createMissingSchema();
+Session session = ownership.lock();
+OtherWriters.requireNone(name, session);
+            int largestPayload = MysqlServerCheck.check(name, session, settings.mysql());
+            MysqlTables.ensure(name, session, settings.mysql());
             ownership.begin();
             SnapshotTable.dropUnfinished(session);
             session.connection().commit();
-            open = Optional.of(new Open(ownership, readers(), packet - PACKET_OVERHEAD));
+            open = Optional.of(new Open(ownership, readers(), largestPayload));
             done = true;
             LOG.info("Journal open [{}]", name);
         } catch (SQLException e) {
-            throw explained("opening it", e);
+            throw connections.explained("opening it", e);
         } finally {
             if (!done) {
                 ownership.close();
@@ -102,13 +101,14 @@ public final class MysqlStore implements JournalStore {
         boolean done = false;
         try {
             Session session = writer();
+MysqlServerCheck.rejectReadOnly(session, settings.mysql());
             store.ownership().verify(session);
             T result = work.run(session);
             session.connection().commit();
             done = true;
             return result;
         } catch (SQLException e) {
-            throw explained("writing", e);
+            throw connections.explained("writing", e);
         } finally {
             if (!done) {
                 dropWriter();
@@ -145,25 +145,12 @@ public final class MysqlStore implements JournalStore {
             connection.rollback();
             return result;
         } catch (SQLException e) {
-            throw explained("reading", e);
+            throw connections.explained("reading", e);
         }
     }
 
     private Open opened() {
         return open.orElseThrow(() -> new JournalException("The journal in " + name + " is not open."));
-    }
-
-    private JournalException explained(String doing, SQLException e) {
-        return new JournalException(
-                "The journal in " + name + " failed at " + doing + ": " + firstLine(e) + " (SQL state "
-                        + e.getSQLState() + ", error " + e.getErrorCode()
-                        + "). Check that the server runs, and the account's rights.",
-                e);
-    }
-
-    /** Of a lost connection the driver goes on, in a second paragraph, about packets. */
-    private static String firstLine(SQLException e) {
-        return String.valueOf(e.getMessage()).lines().findFirst().orElse("");
     }
 
     @Override

@@ -1,5 +1,10 @@
 package io.quorate.journal.mysql;
 
+import io.quorate.journal.store.JournalException;
+import io.quorate.journal.store.OwnerIdentity;
+import java.sql.SQLException;
+import io.quorate.journal.store.Session;
+import io.quorate.journal.store.StoreSettings;
 import io.quorate.journal.store.Schema;
 import java.util.List;
 
@@ -7,9 +12,9 @@ import java.util.List;
  * The tables on MySQL. Persistence ids are compared as bytes: a text collation would take {@code a} and {@code a } (with
  * a blank) for the same.
  */
-final class MysqlTables {
+public final class MysqlTables {
 
-    private static final String ENGINE =
+    public static final String ENGINE =
             " ENGINE=InnoDB DEFAULT CHARSET=utf8mb4 COLLATE=utf8mb4_bin ROW_FORMAT=DYNAMIC";
 
     private static final String METADATA =
@@ -38,4 +43,24 @@ final class MysqlTables {
             "INSERT IGNORE INTO journal_owner (id, epoch, holder) VALUES (1, 0, '')");
 
     private MysqlTables() {}
+
+    /** Runs no DDL if the tables are complete, since DDL stalls a whole Galera cluster. */
+    public static void ensure(String store, Session session, StoreSettings.Mysql settings) throws SQLException {
+        if (!exists(session, "journal_schema_version") || !Schema.isCurrent(store, session)) {
+            requireCreationAllowed(store, settings);
+            Schema.ensure(store, session, ALL, OwnerIdentity.now());
+        }
+    }
+
+    static void requireCreationAllowed(String store, StoreSettings.Mysql settings) {
+        if (!settings.createSchema()) {
+            throw new JournalException(store + " has no Quorate tables, and SkipOrchestratorDatabaseUpdate or"
+                    + " PanicIfDifferentDatabaseDeploy forbids creating them. Start one node once with both set to false.");
+        }
+    }
+
+    public static boolean exists(Session session, String table) throws SQLException {
+        return !session.query("SELECT 1 FROM information_schema.tables WHERE table_schema = DATABASE() AND table_name = ?",
+                row -> true, table).isEmpty();
+    }
 }

@@ -32,7 +32,7 @@ import org.sqlite.SQLiteException;
 public final class SqliteStore implements JournalStore {
 
     /** SQLite's own limit of a value is 10^9 bytes; an event near it is a mistake. */
-    private static final int LARGEST_PAYLOAD = 256 * 1024 * 1024;
+    static final int LARGEST_PAYLOAD = 256 * 1024 * 1024;
 
     /** Free pages of 4 KiB that a file may keep: 64 MiB. */
     private static final long MOST_FREE_PAGES = 16 * 1024;
@@ -40,7 +40,7 @@ public final class SqliteStore implements JournalStore {
     /** A write-ahead log is long with twice as many bytes as it needs between two checkpoints. */
     private static final long LONG_LOG = 2 * 4120L;
 
-    private static final List<String> TABLES = List.of("""
+    static final List<String> TABLES = List.of("""
             CREATE TABLE IF NOT EXISTS journal_stream (
             id INTEGER NOT NULL PRIMARY KEY, persistence_id TEXT NOT NULL UNIQUE,
             highest_nr INTEGER NOT NULL, deleted_to INTEGER NOT NULL)""", """

@@ -28,15 +28,20 @@ public final class Schema {
      */
     public static void ensure(String store, Session session, List<String> tables, long nowMillis) throws SQLException {
         session.execute(VERSION_TABLE);
+        if (!isCurrent(store, session)) {
+            create(session, tables, nowMillis);
+        }
+    }
+
+    /** Whether the tables are complete. The version table must exist. Throws if a newer program created them. */
+    public static boolean isCurrent(String store, Session session) throws SQLException {
         int found = version(session);
         if (found > VERSION) {
             throw new JournalException("The journal in " + store + " has table version " + found
                     + "; this program knows versions up to " + VERSION
                     + ". Start the newer program that wrote it, or give this one its own journal.");
         }
-        if (found < VERSION) {
-            create(session, tables, nowMillis);
-        }
+        return found == VERSION;
     }
 
     private static int version(Session session) throws SQLException {

@@ -1,5 +1,7 @@
 package io.quorate.journal.store;
 
+import java.util.ArrayList;
+import java.util.List;
 import java.sql.Connection;
 import java.sql.PreparedStatement;
 import java.sql.ResultSet;
@@ -47,6 +49,35 @@ public final class Session implements AutoCloseable {
             }
             return String.valueOf(rows.getString(1));
         }
+    }
+
+    /** Maps the current row. */
+    @FunctionalInterface
+    public interface RowMapper<T> {
+        T map(ResultSet row) throws SQLException;
+    }
+
+    /** Returns the number of rows that matched. */
+    public int update(String sql, Object... parameters) throws SQLException {
+        return bind(sql, parameters).executeUpdate();
+    }
+
+    public <T> List<T> query(String sql, RowMapper<T> mapper, Object... parameters) throws SQLException {
+        List<T> all = new ArrayList<>();
+        try (ResultSet rows = bind(sql, parameters).executeQuery()) {
+            while (rows.next()) {
+                all.add(mapper.map(rows));
+            }
+        }
+        return all;
+    }
+
+    private PreparedStatement bind(String sql, Object... parameters) throws SQLException {
+        PreparedStatement statement = prepare(sql);
+        for (int i = 0; i < parameters.length; i++) {
+            statement.setObject(i + 1, parameters[i]);
+        }
+        return statement;
     }
 
     /** Closes the statements; the connection belongs to whoever made it. */

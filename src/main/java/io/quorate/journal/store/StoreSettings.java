@@ -11,7 +11,7 @@ import java.util.Locale;
  * <p>Two plugins with equal settings share one open database. Two whose settings name the same database but differ
  * otherwise are refused by the ownership lock, as any second writer is.
  *
- * @param kind which of the two databases
+ * @param kind which database
  * @param dispatcher configuration path of the executor for reads, which block
  * @param writerDispatcher configuration path of the executor for changes, which block, one at a time
  * @param readConnections how many replays and snapshot loads may run at once, at least 1
@@ -32,6 +32,7 @@ public record StoreSettings(
 
     public enum Kind {
         SQLITE,
+        MEMORY,
         MYSQL
     }
 
@@ -63,7 +64,11 @@ public record StoreSettings(
             Duration socketTimeout,
             Duration lockWaitTimeout,
             Duration renewInterval,
-            boolean allowUnsafeDurability) {
+            boolean allowUnsafeDurability,
+boolean createSchema,
+boolean rejectReadOnly,
+int maxPacketBytes,
+Tls tls) {
         public Mysql {
             requirePositive("mysql.connect-timeout", connectTimeout);
             requirePositive("mysql.socket-timeout", socketTimeout);
@@ -73,9 +78,12 @@ public record StoreSettings(
 
         private void validate() {
             MysqlUrl.parse(url);
-            require(!user.isEmpty(), "mysql.user", "''", "a user name");
+            require(!user.isEmpty(), "mysql.user", "''", "a user name (MySQLOrchestratorUser)");
         }
     }
+
+    /** The names of PEM files are empty when not set. */
+    public record Tls(boolean required, String ca, String certificate, String privateKey, boolean skipVerify) {}
 
     /** Reads a plugin's section {@code store}. Throws {@code IllegalArgumentException} naming the key. */
     public static StoreSettings from(Config store) {
@@ -102,12 +110,14 @@ public record StoreSettings(
                         mysql.getDuration("socket-timeout"),
                         mysql.getDuration("lock-wait-timeout"),
                         mysql.getDuration("renew-interval"),
-                        mysql.getBoolean("allow-unsafe-durability")));
+                        mysql.getBoolean("allow-unsafe-durability"), mysql.getBoolean("create-schema"), mysql.getBoolean("reject-read-only"), mysql.getInt("max-packet-bytes"),
+new Tls(mysql.getBoolean("tls.required"), mysql.getString("tls.ca"), mysql.getString("tls.certificate"), mysql.getString("tls.private-key"), mysql.getBoolean("tls.skip-verify"))));
     }
 
     private static Kind kind(String name) {
         return switch (name.toLowerCase(Locale.ROOT)) {
             case "sqlite" -> Kind.SQLITE;
+            case "memory" -> Kind.MEMORY;
             case "mysql" -> Kind.MYSQL;
             default -> throw new IllegalArgumentException(complaint("kind", name, "sqlite or mysql"));
         };

@@ -74,7 +74,8 @@ public final class HealthRoutes {
                 node.database(),
                 node.startedAt(),
                 ports.clock().instant(),
-                ports.seat().map(HealthRoutes::membership),
+                ports.seat().filter(LocalMember::isRaft).map(HealthRoutes::membership),
+ports.seat().filter(seat -> !seat.isRaft()).map(seat -> seat.group().status().members()).orElse(List.of()),
                 node.stores().stream().map(HealthRoutes::store).toList());
         return node.trouble()
                 .map(why -> Answer.error("Application node is unhealthy: " + why, details))

@@ -24,11 +24,18 @@ import java.util.concurrent.CompletionStage;
 public record RaftRoutes(Optional<LocalMember> seat) {
 
     public void addTo(EndpointTable table) {
-        if (seat.isPresent()) {
+        if (seat.filter(LocalMember::isRaft).isPresent()) {
             addTo(table, seat.get());
         } else {
             addAlone(table);
+            table.changeHere("reelect", r -> elect(Optional.empty(), "Set re-elections"));
+            table.changeHere("grab-election", r -> elect(seat.map(own -> own.group().status().self()), "Node elected as leader"));
         }
+    }
+
+    private CompletionStage<Answer> elect(Optional<String> node, String message) {
+        return seat.map(own -> own.group().transfer(node).thenApply(leader -> Answer.ok(message, Json.nothing())))
+                .orElseGet(() -> done(Answer.ok("This node is alone and leads", Json.nothing())));
     }
 
     /** What a node answers to questions about a group it is not part of. */
@@ -50,10 +57,6 @@ public record RaftRoutes(Optional<LocalMember> seat) {
                 "raft-yield-hint/:hint")) {
             table.changeHere(path, r -> CompletableFuture.completedFuture(alone(path)));
         }
-        table.changeHere(
-                "reelect", r -> done(Answer.ok("This node is the only node and is the leader", Json.nothing())));
-        table.changeHere(
-                "grab-election", r -> done(Answer.ok("This node is the only node and is the leader", Json.nothing())));
     }
 
     private static Answer alone(String path) {

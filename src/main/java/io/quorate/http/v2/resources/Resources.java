@@ -7,6 +7,7 @@ import io.quorate.http.v2.Endpoint;
 import io.quorate.http.v2.SelfDescription;
 import io.quorate.service.FleetLookup;
 import io.quorate.service.Services;
+import io.quorate.service.port.LocalMember;
 import io.quorate.service.port.Ports;
 import java.util.ArrayList;
 import java.util.List;
@@ -53,7 +54,7 @@ public final class Resources {
         all.addAll(new SessionResource(settings.webUi(), ports).endpoints());
         all.addAll(new OperationProgressResource(ports.operations()).endpoints());
         all.addAll(new NodeResource(ports, fleet).endpoints());
-        all.addAll(Elsewhere.endpoints(ports.seat().isPresent()));
+        all.addAll(Elsewhere.endpoints(ports.seat().filter(LocalMember::isRaft).isPresent()));
         all.addAll(new SelfDescription(all, settings, ports.readModel().node().version()).endpoints());
         return List.copyOf(all);
     }

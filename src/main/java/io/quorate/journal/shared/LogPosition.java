@@ -1,0 +1,23 @@
+package io.quorate.journal.shared;
+
+import io.quorate.journal.store.EventRow;
+import java.util.List;
+/**
+ * A place in the log.
+ *
+ * @param hash covers the entries up to the index, so that two histories of the same length differ
+ */
+public record LogPosition(long index, long hash) {
+
+    public static final LogPosition START = new LogPosition(0, 0);
+
+    private static final long MULTIPLIER = 0x9E3779B97F4A7C15L;
+
+    public LogPosition after(List<EventRow> rows) {
+        LogPosition position = this;
+        for (EventRow row : rows) {
+            position = new LogPosition(row.sequenceNr(), position.hash * MULTIPLIER + row.checksum(position.index));
+        }
+        return position;
+    }
+}

@@ -1,0 +1,50 @@
+package io.quorate.journal.shared;
+
+import java.time.Duration;
+import java.util.List;
+import io.quorate.journal.mysql.MysqlTables;
+import io.quorate.journal.mysql.OtherWriters;
+import java.sql.SQLException;
+import io.quorate.journal.store.Session;
+/** The statements on {@code journal_node}, where each process announces itself. Leadership does not depend on these rows. */
+public final class NodeTable {
+
+    /**
+     * One process.
+     *
+     * @param token random, new at each start
+     * @param uri where other nodes reach its API; empty when unknown
+     * @param format the newest log format that it reads
+     */
+    public record Identity(String token, String name, String uri, String version, int format) {}
+
+    /** @param age by the backend's clock */
+    public record Heartbeat(Identity node, long appliedIndex, Duration age) {
+        public boolean isActive() {
+            return age.toSeconds() <= OtherWriters.NODE_SECONDS;
+        }
+    }
+
+    static final String CREATE = "CREATE TABLE IF NOT EXISTS journal_node (token VARCHAR(64) NOT NULL PRIMARY KEY, name TEXT NOT NULL,"
+            + " uri TEXT NOT NULL, version TEXT NOT NULL, log_format INT NOT NULL, applied_nr BIGINT NOT NULL,"
+            + " seen_at BIGINT NOT NULL)" + MysqlTables.ENGINE;
+
+    private NodeTable() {}
+
+    public static void announce(SharedStore store, Identity node, long appliedIndex) {
+        store.update("INSERT INTO journal_node VALUES (?, ?, ?, ?, ?, ?, UNIX_TIMESTAMP()) ON DUPLICATE KEY UPDATE applied_nr = ?, seen_at = UNIX_TIMESTAMP()",
+                node.token(), node.name(), node.uri(), node.version(), node.format(), appliedIndex, appliedIndex);
+    }
+
+    /** Sorted by name, then newest first. */
+    public static List<Heartbeat> read(Session session) throws SQLException {
+        return session.query("SELECT token, name, uri, version, log_format, applied_nr, seen_at, UNIX_TIMESTAMP() FROM journal_node ORDER BY name, seen_at DESC",
+                row -> new Heartbeat(new Identity(row.getString(1), row.getString(2), row.getString(3), row.getString(4), row.getInt(5)),
+                        row.getLong(6), Duration.ofSeconds(Math.max(0, row.getLong(8) - row.getLong(7)))));
+    }
+
+    public static void remove(SharedStore store, String token) {
+        store.update("DELETE FROM journal_request WHERE sender = ?", token);
+        store.update("DELETE FROM journal_node WHERE token = ?", token);
+    }
+}

@@ -1,0 +1,213 @@
+package io.quorate.journal.shared;
+
+import java.sql.Connection;
+import java.time.Duration;
+import io.quorate.journal.store.EventTable;
+import java.util.HashMap;
+import io.quorate.journal.store.JournalException;
+import io.quorate.journal.store.JournalStore;
+import java.util.Map;
+import io.quorate.journal.mysql.MysqlConnections;
+import io.quorate.journal.mysql.MysqlServerCheck;
+import io.quorate.journal.mysql.MysqlTables;
+import org.jspecify.annotations.Nullable;
+import java.util.Objects;
+import java.sql.SQLException;
+import io.quorate.journal.store.Session;
+import java.util.Set;
+import io.quorate.journal.store.StoreSettings;
+import java.util.concurrent.TimeUnit;
+/**
+ * One node's connection to a shared backend. Any failure drops the connection, so that a proxy or DNS can route the next
+ * one to another server. For one thread.
+ */
+public final class SharedStore implements JournalStore {
+
+    /** Deadlock or Galera certification failure, and Group Replication certification failure. */
+    private static final Set<Integer> ROLLED_BACK = Set.of(1213, 3101);
+
+    /** Errors of nodes that create the tables at the same time. */
+    private static final Set<Integer> CREATION_RACE = Set.of(1007, 1050, 1062, 1146, 1205, 1213, 1317, 1412, 3101);
+
+    private static final int CREATION_ATTEMPTS = 10;
+
+    private final StoreSettings.Mysql settings;
+    private final MysqlConnections connections;
+    private final long idleSeconds;
+    private @Nullable Session session;
+    private long usedAt;
+    private String server = "";
+    private boolean logsStatements;
+    private boolean mayHaveCommitted;
+    private volatile int largestPayload = Integer.MAX_VALUE;
+
+    /** @param lease after about this long the server closes a silent connection, which frees a paused node's row locks */
+    public SharedStore(StoreSettings.Mysql settings, Duration lease) {
+        this.settings = settings;
+        this.connections = new MysqlConnections(settings);
+        this.idleSeconds = Math.max(2, lease.plusMillis(999).toSeconds());
+    }
+
+    @Override
+    public String name() {
+        return connections.name();
+    }
+
+    @Override
+    public void open() {
+        for (int attempt = 1; ; attempt++) {
+            try {
+                connections.createMissingSchema();
+                try (Connection connection = connections.open()) {
+                    createTables(new Session(connection));
+                    return;
+                }
+            } catch (SQLException e) {
+                if (attempt == CREATION_ATTEMPTS || !CREATION_RACE.contains(e.getErrorCode())) {
+                    throw connections.explained("opening it", e);
+                }
+            }
+        }
+    }
+
+    private void createTables(Session setup) throws SQLException {
+        configure(setup);
+        largestPayload = MysqlServerCheck.check(name(), setup, settings);
+        MysqlTables.ensure(name(), setup, settings);
+        if (!MysqlTables.exists(setup, "journal_lease") || setup.text("SELECT COUNT(*) FROM journal_lease").equals("0")) {
+            setup.execute(NodeTable.CREATE);
+            setup.execute(RequestTable.CREATE);
+            new EventTable(this).findOrCreate(setup, SharedJournal.STREAM);
+            setup.execute(LeaseTable.CREATE);
+            setup.execute(LeaseTable.FIRST_ROW);
+        }
+    }
+
+    private void configure(Session fresh) throws SQLException {
+        Map<String, String> variables = new HashMap<>();
+        fresh.query("SHOW VARIABLES WHERE Variable_name IN ('hostname', 'port', 'server_id', 'log_bin', 'binlog_format',"
+                + " 'wsrep_on', 'group_replication_group_name', 'group_replication_consistency')",
+                row -> Map.entry(row.getString(1), Objects.toString(row.getString(2), "")))
+                .forEach(variable -> variables.put(variable.getKey(), variable.getValue()));
+        server = variables.get("hostname") + ":" + variables.get("port") + "/" + variables.get("server_id");
+        logsStatements = "ON".equals(variables.get("log_bin")) && !"ROW".equals(variables.get("binlog_format"));
+        // Statement-based logging does not allow READ COMMITTED.
+        fresh.execute("SET SESSION TRANSACTION ISOLATION LEVEL REPEATABLE READ");
+        // Reads must include what was committed on other members.
+        if ("ON".equals(variables.get("wsrep_on"))) {
+            fresh.execute("SET SESSION wsrep_sync_wait = 7");
+        }
+        if (!variables.getOrDefault("group_replication_group_name", "").isEmpty() && variables.containsKey("group_replication_consistency")) {
+            fresh.execute("SET SESSION group_replication_consistency = 'BEFORE'");
+        }
+    }
+
+    /** Connects if necessary, and returns whether it did. Other methods never reconnect, so they stay on one server. */
+    public boolean connect() {
+        if (session != null && System.nanoTime() - usedAt < TimeUnit.SECONDS.toNanos(idleSeconds) * 3 / 4) {
+            return false;
+        }
+        close();
+        try {
+            Session fresh = new Session(connections.open());
+            session = fresh;
+            configure(fresh);
+            fresh.execute("SET SESSION wait_timeout = %1$s, net_read_timeout = %1$s".formatted(idleSeconds));
+            return true;
+        } catch (SQLException e) {
+            close();
+            throw connections.explained("connecting", e);
+        }
+    }
+
+    /** Identifies the server behind the backend's address. */
+    public String server() {
+        return server;
+    }
+
+    /** Whether replicas execute this connection's statements again, instead of copying its rows. */
+    public boolean logsStatements() {
+        return logsStatements;
+    }
+
+    /** Runs statements in autocommit mode. */
+    public <T> T run(Work<T> work) {
+        Session open = session;
+        if (open == null) {
+            throw new JournalException("The connection to " + name() + " was lost.");
+        }
+        boolean done = false;
+        try {
+            T result = work.run(open);
+            usedAt = System.nanoTime();
+            done = true;
+            return result;
+        } catch (SQLException e) {
+            mayHaveCommitted &= !ROLLED_BACK.contains(e.getErrorCode());
+            throw connections.explained("a statement", e);
+        } finally {
+            if (!done) {
+                close();
+            }
+        }
+    }
+
+    /** One write in autocommit mode, which holds no lock if this node is paused. */
+    int update(String sql, Object... parameters) {
+        return run(open -> {
+            MysqlServerCheck.rejectReadOnly(open, settings);
+            return open.update(sql, parameters);
+        });
+    }
+
+    @Override
+    public <T> T write(Work<T> work) {
+        mayHaveCommitted = false;
+        return run(open -> {
+            MysqlServerCheck.rejectReadOnly(open, settings);
+            open.execute("START TRANSACTION");
+            T result = work.run(open);
+            mayHaveCommitted = true;
+            open.execute("COMMIT");
+            return result;
+        });
+    }
+
+    /** After a failed {@link #write}: false if the transaction certainly had no effect. */
+    public boolean mayHaveCommitted() {
+        return mayHaveCommitted;
+    }
+
+    @Override
+    public <T> T read(Work<T> work) {
+        return run(open -> {
+            open.execute("START TRANSACTION");
+            T result = work.run(open);
+            open.execute("COMMIT");
+            return result;
+        });
+    }
+
+    @Override
+    public String lockSuffix() {
+        return " FOR UPDATE";
+    }
+
+    @Override
+    public int streamingFetchSize() {
+        return Integer.MIN_VALUE;
+    }
+
+    @Override
+    public int largestPayload() {
+        return largestPayload;
+    }
+
+    @Override
+    public void close() {
+        if (session != null) {
+            MysqlConnections.cut(session.connection());
+            session = null;
+        }
+    }
+}

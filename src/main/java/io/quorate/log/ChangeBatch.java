@@ -1,0 +1,46 @@
+package io.quorate.log;
+
+import java.util.ArrayList;
+import io.quorate.raft.core.log.Bytes;
+import io.quorate.statemachine.Change;
+import java.util.Collections;
+import java.util.List;
+import java.util.Optional;
+import io.quorate.raft.core.log.RequestId;
+import io.quorate.statemachine.Transition;
+/** Changes that are written together. Leaves out repeated requests, and refused changes without a request ID. */
+public final class ChangeBatch {
+
+    private final long nowMillis;
+    private final List<Object> events = new ArrayList<>();
+    private Kept state;
+
+    public ChangeBatch(Kept state, long nowMillis) {
+        this.state = state;
+        this.nowMillis = nowMillis;
+    }
+
+    /** Returns the encoded result, which holds once the events are durable. */
+    public Bytes add(Change change, Optional<RequestId> request) {
+        Optional<Bytes> known = request.flatMap(state::resultOf);
+        if (known.isPresent()) {
+            return known.get();
+        }
+        Transition transition = change.applyTo(state.state());
+        if (request.isPresent() || transition.outcome().isDone()) {
+            Object event = request.<Object>map(id -> new Requested(id, change, nowMillis)).orElse(change);
+            events.add(event);
+            state = state.with(event, transition);
+        }
+        return Results.encode(transition.outcome());
+    }
+
+    public List<Object> events() {
+        return Collections.unmodifiableList(events);
+    }
+
+    /** The state after the events. */
+    public Kept state() {
+        return state;
+    }
+}

@@ -1,0 +1,304 @@
+package io.quorate.log.shared;
+
+import java.util.concurrent.atomic.AtomicReference;
+import io.quorate.statemachine.ClusterState;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentLinkedQueue;
+import java.time.Duration;
+import java.time.InstantSource;
+import io.quorate.journal.store.JournalDamagedException;
+import io.quorate.journal.store.JournalException;
+import io.quorate.journal.shared.Lease;
+import io.quorate.journal.shared.LeaseTable;
+import io.quorate.journal.shared.LogPosition;
+import io.quorate.log.LogUnavailable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+import io.quorate.journal.shared.NodeTable;
+import java.util.Objects;
+import java.util.Optional;
+import io.quorate.journal.mysql.OtherWriters;
+import java.util.Queue;
+import java.util.concurrent.Semaphore;
+import io.quorate.journal.shared.SharedJournal;
+import io.quorate.journal.shared.SharedStore;
+import java.util.concurrent.TimeUnit;
+/**
+ * The log's thread. Each round reads the lease and new entries, then leads, takes the lease or forwards proposals. A
+ * backend failure after start-up makes the node unhealthy until a round succeeds.
+ */
+final class BackendLoop implements Runnable {
+
+    /** Called on the log's thread. */
+    interface Listener {
+        void applied(ClusterState state);
+
+        void roundEnded();
+
+        void rewound(SharedLog.Rewind rewind);
+    }
+
+    private record Transfer(String successor, CompletableFuture<Void> done) {}
+
+    private static final Logger LOG = LoggerFactory.getLogger(BackendLoop.class);
+    private static final long POLL_MILLIS = 50;
+    private static final long REPLY_POLL_MILLIS = 10;
+    private static final long RETRY_MILLIS = 200;
+    private static final long HEARTBEAT_NANOS = TimeUnit.SECONDS.toNanos(1);
+
+    final Election election;
+    final NodeRegistry nodes;
+    final AppliedLog applied;
+    final ProposalQueue queue = new ProposalQueue();
+    final CompletableFuture<Void> ready = new CompletableFuture<>();
+
+    /** Fails if the thread ended without being asked to. */
+    final CompletableFuture<Void> ended = new CompletableFuture<>();
+
+    private final SharedStore store;
+    private final SharedJournal journal;
+    private final LeaderWriter writer;
+    private final Forwarder forwarder;
+    private final Listener listener;
+    private final Duration longestSilence;
+    private final Semaphore wakeUp = new Semaphore(0);
+    private final AtomicReference<CompletableFuture<Void>> nextRead = new AtomicReference<>(new CompletableFuture<>());
+    private final Queue<Transfer> transfers = new ConcurrentLinkedQueue<>();
+
+    private volatile boolean isStopping;
+    private volatile boolean isRetiring;
+    private volatile Optional<String> failure = Optional.empty();
+    private volatile Optional<String> objection = Optional.empty();
+    private volatile long readAt = System.nanoTime();
+    private long heartbeatAt;
+    private int failuresInRow;
+
+    BackendLoop(SharedStore store, NodeTable.Identity self, Duration lease, InstantSource clock, Listener listener) {
+        this.store = store;
+        this.listener = listener;
+        this.longestSilence = lease.multipliedBy(2);
+        this.journal = new SharedJournal(store);
+        this.election = new Election(self.token(), lease);
+        this.nodes = new NodeRegistry(self);
+        this.applied = new AppliedLog(listener::applied);
+        this.writer = new LeaderWriter(store, election, applied, queue, clock);
+        this.forwarder = new Forwarder(store, queue, self.token());
+    }
+
+    @Override
+    public void run() {
+        try {
+            store.open();
+            while (!isStopping) {
+                attemptRound();
+                listener.roundEnded();
+                if (election.leader(System.nanoTime()).isPresent() || objection.isPresent() || failure.isPresent()) {
+                    ready.complete(null);
+                }
+                pause();
+            }
+            leave();
+            ended.complete(null);
+        } catch (InterruptedException | RuntimeException e) {
+            if (!(e instanceof JournalException)) {
+                LOG.error("The shared log stopped", e);
+            }
+            ready.completeExceptionally(e);
+            ended.completeExceptionally(e);
+        } finally {
+            isStopping = true;
+            writer.resign();
+            store.close();
+            LogUnavailable stopped = new LogUnavailable(SharedLog.STOPPED);
+            forwarder.abandon(stopped);
+            queue.rejectAll(SharedLog.STOPPED);
+            ready.completeExceptionally(stopped);
+            ended.completeExceptionally(stopped);
+            listener.roundEnded();
+        }
+    }
+
+    private void pause() throws InterruptedException {
+        if (failuresInRow > 1) {
+            Thread.sleep(RETRY_MILLIS);
+        } else if (failuresInRow == 0 && !(queue.size() > 0 && election.holds(System.nanoTime()))) {
+            boolean unused = wakeUp.tryAcquire(forwarder.isWaiting() ? REPLY_POLL_MILLIS : POLL_MILLIS, TimeUnit.MILLISECONDS);
+        }
+        wakeUp.drainPermits();
+    }
+
+    private void attemptRound() {
+        CompletableFuture<Void> barrier = nextRead.getAndSet(new CompletableFuture<>());
+        try {
+            read();
+            barrier.complete(null);
+            act();
+            failure.ifPresent(was -> LOG.info("The backend is available again [{}]", store.name()));
+            failure = Optional.empty();
+            failuresInRow = 0;
+        } catch (JournalException e) {
+            if (e instanceof JournalDamagedException && !ready.isDone()) {
+                throw e;
+            }
+            String reason = String.valueOf(e.getMessage());
+            barrier.completeExceptionally(new LogUnavailable(reason));
+            forwarder.abandon(e);
+            // A single failure is routine: a lost election on Galera, or a connection that a proxy closed.
+            if (++failuresInRow == 2) {
+                LOG.warn("The backend is unavailable; retrying: {}", reason);
+            }
+            failure = Optional.of(reason).filter(any -> failuresInRow > 1);
+        }
+    }
+
+    private void read() {
+        boolean isNewConnection = store.connect();
+        if (isNewConnection) {
+            forwarder.abandon(new IllegalStateException("the connection was replaced"));
+        }
+        // Writing first keeps this node from reading the stale log of a read-only replica.
+        if (isNewConnection || System.nanoTime() - heartbeatAt >= HEARTBEAT_NANOS) {
+            heartbeat();
+        }
+        Optional<byte[]> reply = forwarder.poll(election.lease().epoch());
+        Lease lease = store.run(LeaseTable::read);
+        if (lease.epoch() != election.lease().epoch()) {
+            nodes.refresh(store);
+        }
+        election.observe(lease, store.server(), System.nanoTime());
+        if (!lease.end().equals(applied.position())) {
+            catchUp();
+        }
+        readAt = System.nanoTime();
+        reply.ifPresent(forwarder::complete);
+    }
+
+    private void heartbeat() {
+        NodeTable.announce(store, nodes.self(), applied.position().index());
+        nodes.refresh(store);
+        if (election.holds(System.nanoTime())) {
+            nodes.removeObsolete(store);
+        }
+        checkOtherWriters();
+        heartbeatAt = System.nanoTime();
+    }
+
+    private void checkOtherWriters() {
+        Optional<String> found = store.run(OtherWriters::objection);
+        if (!found.equals(objection)) {
+            found.ifPresent(reason -> LOG.warn("This node does not lead: {}", reason));
+        }
+        objection = found;
+    }
+
+    private void catchUp() {
+        LogPosition before = applied.position();
+        SharedJournal.Tail tail = journal.readAfter(before);
+        election.observe(tail.lease(), store.server(), System.nanoTime());
+        if (tail.isDiverged()) {
+            writer.resign();
+        }
+ClusterState previous = applied.kept().state();
+        applied.apply(tail);
+        if (tail.isDiverged()) {
+            listener.rewound(new SharedLog.Rewind(before.index(), applied.position().index(), previous));
+        }
+    }
+
+    private void act() {
+        long now = System.nanoTime();
+        Optional<String> leader = election.leader(now);
+        Optional<String> successor = requestedSuccessor(leader);
+        if (election.holds(now)) {
+            if (isRetiring || objection.isPresent() || successor.isPresent()) {
+                writer.release(successor.orElse(""));
+            } else {
+                writer.serve();
+            }
+            return;
+        }
+        writer.resign();
+        if (!isRetiring && objection.isEmpty() && election.mayAcquire(now)) {
+            checkOtherWriters();
+            if (objection.isEmpty()) {
+                writer.acquire();
+            }
+        } else if (leader.isPresent() && !forwarder.isWaiting()) {
+            long epoch = election.lease().epoch();
+            successor.ifPresentOrElse(token -> forwarder.sendTransfer(epoch, token), () -> forwarder.sendChanges(epoch));
+        }
+    }
+
+    private Optional<String> requestedSuccessor(Optional<String> leader) {
+        transfers.stream().filter(transfer -> leader.equals(Optional.of(transfer.successor()))).forEach(transfer -> transfer.done().complete(null));
+        transfers.removeIf(transfer -> transfer.done().isDone());
+        Transfer next = transfers.peek();
+        // A successor that is down costs one lease without a leader; asking again would cost another.
+        if (next != null && next.successor().equals(election.lease().successor()) && !next.successor().equals(nodes.self().token())
+                && election.sinceChange(System.nanoTime()).toMillis() > election.lease().millis() * 4 / 5) {
+            next.done().completeExceptionally(new LogUnavailable("node " + nodes.nameOf(next.successor()) + " did not take the lease; check its health"));
+            return Optional.empty();
+        }
+        return Optional.ofNullable(next).map(Transfer::successor);
+    }
+
+    private void leave() {
+        try {
+            if (election.holds(System.nanoTime())) {
+                writer.release("");
+            }
+            store.connect();
+            NodeTable.remove(store, nodes.self().token());
+        } catch (JournalException e) {
+            LOG.info("Failed to sign off from the backend; any lease expires by itself: {}", e.getMessage());
+        }
+    }
+
+    // ---- for any thread
+
+    void wake() {
+        wakeUp.release();
+    }
+
+    /** Completes after a read that begins after this call. */
+    CompletableFuture<Void> nextRead() {
+        CompletableFuture<Void> barrier = Objects.requireNonNull(nextRead.get()).copy();
+        wake();
+        return barrier;
+    }
+
+    CompletableFuture<Void> transferTo(String token) {
+        Transfer transfer = new Transfer(token, new CompletableFuture<>());
+        transfers.add(transfer);
+        wake();
+        return transfer.done();
+    }
+
+    void retire() {
+        isRetiring = true;
+        wake();
+    }
+
+    void stop() {
+        isStopping = true;
+        wake();
+    }
+
+    boolean isStopping() {
+        return isStopping;
+    }
+
+    long snapshotIndex() {
+        return writer.snapshotIndex();
+    }
+
+    Optional<String> trouble() {
+        if (isStopping) {
+            return Optional.of(SharedLog.STOPPED);
+        }
+        if (failure.isEmpty() && System.nanoTime() - readAt > longestSilence.toNanos()) {
+            return Optional.of(store.name() + " does not answer; check the server and the network");
+        }
+        return failure.or(() -> objection);
+    }
+}

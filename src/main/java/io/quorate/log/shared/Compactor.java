@@ -1,0 +1,102 @@
+package io.quorate.log.shared;
+
+import io.quorate.journal.store.EventRow;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+import java.util.Optional;
+import java.sql.SQLException;
+import io.quorate.journal.store.Session;
+import io.quorate.journal.shared.SharedJournal;
+/**
+ * Writes snapshots and deletes what they cover, a small step in each of the leader's transactions. The entries since the
+ * previous snapshot stay, so that followers need not reload. For the log's thread.
+ */
+final class Compactor {
+
+    private static final int EVERY_ENTRIES = 1_000;
+    private static final long EVERY_BYTES = 16 * 1024 * 1024;
+
+    private final SharedJournal journal;
+    private final AppliedLog applied;
+    private @Nullable SnapshotStream stream;
+    private long id;
+    private int nextChunk;
+    private boolean isPublishing;
+    private boolean isForced;
+    private boolean isDeleting;
+    private long deleteTo;
+    private long bytesSince;
+    private volatile long snapshotIndex;
+
+    Compactor(SharedJournal journal, AppliedLog applied) {
+        this.journal = journal;
+        this.applied = applied;
+    }
+
+    /** @param snapshotNow whether the epoch starts with a snapshot */
+    void beginEpoch(long newestSnapshot, boolean snapshotNow) {
+        cancel();
+        snapshotIndex = newestSnapshot;
+        isForced = snapshotNow && applied.position().index() > 0;
+        deleteTo = 0;
+        isDeleting = true;
+    }
+
+    long snapshotIndex() {
+        return snapshotIndex;
+    }
+
+    boolean hasWork() {
+        return stream != null || isDeleting || isDue();
+    }
+
+    private boolean isDue() {
+        return isForced || applied.position().index() - snapshotIndex >= EVERY_ENTRIES
+                || bytesSince >= Math.max(EVERY_BYTES, applied.kept().state().keyValues().bytes());
+    }
+
+    /** To be followed by {@link #committed} or {@link #cancel}. */
+    void step(Session session, long epoch, long nowMillis) throws SQLException {
+        if (stream != null) {
+            write(session, epoch, stream);
+        } else if (isDeleting) {
+            isDeleting = journal.compact(session, epoch, deleteTo);
+        } else if (isDue()) {
+            id = journal.nextSnapshotId(session, nowMillis);
+            nextChunk = 0;
+            stream = new SnapshotStream(applied.kept(), applied.position().index(), nowMillis);
+        }
+    }
+
+    private void write(Session session, long epoch, SnapshotStream snapshot) throws SQLException {
+        for (byte[] chunk : snapshot.takeChunks()) {
+            journal.writeChunk(session, epoch, id, nextChunk++, chunk);
+        }
+        Optional<SnapshotStream.Summary> summary = snapshot.summary();
+        if (summary.isPresent()) {
+            journal.publishSnapshot(session, epoch, id, snapshot.row(), summary.get().size(), summary.get().checksum());
+            isPublishing = true;
+        }
+    }
+
+    void committed(List<EventRow> appended) {
+        if (isPublishing && stream != null) {
+            deleteTo = snapshotIndex;
+            snapshotIndex = stream.row().sequenceNr();
+            bytesSince = 0;
+            isForced = false;
+            cancel();
+        }
+        bytesSince += appended.stream().mapToLong(EventRow::size).sum();
+    }
+
+    /** Ends the snapshot in progress; chunks that belong to no snapshot are deleted next. */
+    void cancel() {
+        if (stream != null) {
+            stream.cancel();
+            stream = null;
+            isDeleting = true;
+        }
+        isPublishing = false;
+    }
+}

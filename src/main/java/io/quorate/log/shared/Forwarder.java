@@ -1,0 +1,109 @@
+package io.quorate.log.shared;
+
+import io.quorate.raft.actor.wire.BinaryIn;
+import io.quorate.raft.actor.wire.BinaryOut;
+import io.quorate.statemachine.Change;
+import io.quorate.log.ChangeBatch;
+import io.quorate.journal.store.Encoded;
+import java.util.List;
+import java.util.Optional;
+import io.quorate.raft.core.log.RequestId;
+import io.quorate.journal.shared.RequestTable;
+import io.quorate.journal.shared.SharedStore;
+import io.quorate.statemachine.StateCodec;
+import io.quorate.log.shared.ProposalQueue.Proposal;
+
+/** Sends a follower's requests to the leader through the backend, one at a time. For the log's thread. */
+final class Forwarder {
+
+    private static final String CHANGES = "changes";
+    private static final String TRANSFER = "transfer";
+
+    private final SharedStore store;
+    private final ProposalQueue queue;
+    private final String token;
+    private List<Proposal> sent = List.of();
+    private boolean isWaiting;
+    private long number;
+    private long epoch;
+
+    Forwarder(SharedStore store, ProposalQueue queue, String token) {
+        this.store = store;
+        this.queue = queue;
+        this.token = token;
+    }
+
+    boolean isWaiting() {
+        return isWaiting;
+    }
+
+    void sendChanges(long leaderEpoch) {
+        sent = queue.take(leaderEpoch);
+        if (!sent.isEmpty()) {
+            BinaryOut out = new BinaryOut(256).putInt(sent.size());
+            sent.forEach(proposal -> out.putBytes(proposal.valid().encoded()).putOptional(proposal.request().map(RequestId::text), BinaryOut::putText));
+            send(leaderEpoch, CHANGES, out);
+        }
+    }
+
+    void sendTransfer(long leaderEpoch, String successor) {
+        send(leaderEpoch, TRANSFER, new BinaryOut(80).putText(successor));
+    }
+
+    private void send(long leaderEpoch, String kind, BinaryOut content) {
+        epoch = leaderEpoch;
+        isWaiting = true;
+        RequestTable.send(store, new RequestTable.Request(token, ++number, epoch, new Encoded(0, kind, content.toArray())));
+    }
+
+    /**
+     * Looks for the reply.
+     *
+     * @param knownEpoch read before this call; once it has passed the request's epoch, no reply can follow
+     */
+    Optional<byte[]> poll(long knownEpoch) {
+        if (!isWaiting) {
+            return Optional.empty();
+        }
+        Optional<RequestTable.Reply> reply = store.run(session -> RequestTable.reply(session, token)).filter(row -> row.number() == number);
+        if (reply.isEmpty()) {
+            abandon(new IllegalStateException("the request is no longer in journal_request"));
+        } else if (reply.get().result().isEmpty() && knownEpoch != epoch) {
+            queue.putBack(finish());
+        }
+        return reply.flatMap(RequestTable.Reply::result);
+    }
+
+    /** Call after applying the log, so that a proposer finds its change. */
+    void complete(byte[] reply) {
+        BinaryIn in = new BinaryIn(reply);
+        finish().forEach(proposal -> proposal.result().complete(in.getBytes()));
+    }
+
+    void abandon(RuntimeException cause) {
+        ProposalQueue.abandon(finish(), cause);
+    }
+
+    private List<Proposal> finish() {
+        List<Proposal> batch = sent;
+        sent = List.of();
+        isWaiting = false;
+        return batch;
+    }
+
+    /** On the leader: the successor that a request asks for. */
+    static Optional<String> successorIn(RequestTable.Request request) {
+        return request.content().manifest().equals(TRANSFER) ? Optional.of(new BinaryIn(request.content().bytes()).getText()) : Optional.empty();
+    }
+
+    /** On the leader: adds a request's changes to the batch, and returns the reply. */
+    static byte[] apply(RequestTable.Request request, ChangeBatch batch) {
+        BinaryIn in = new BinaryIn(request.content().bytes());
+        BinaryOut reply = new BinaryOut(256);
+        for (int left = in.getInt(); left > 0; left--) {
+            Change change = StateCodec.decodeChange(in.getBytes().unsafeArray());
+            reply.putBytes(batch.add(change, in.getOptional(BinaryIn::getText).map(RequestId::new)));
+        }
+        return reply.toArray();
+    }
+}

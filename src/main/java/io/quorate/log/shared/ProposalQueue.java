@@ -1,0 +1,91 @@
+package io.quorate.log.shared;
+
+import java.util.ArrayList;
+import java.util.concurrent.atomic.AtomicBoolean;
+import io.quorate.raft.core.log.Bytes;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.ConcurrentLinkedDeque;
+import java.util.Deque;
+import java.time.Duration;
+import java.util.List;
+import io.quorate.log.LogUnavailable;
+import java.util.Optional;
+import java.util.OptionalLong;
+import io.quorate.log.OutcomeUnknown;
+import io.quorate.raft.core.log.RequestId;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
+import io.quorate.log.ValidatedChange;
+/** This node's proposals, in order. Any thread may add; the log's thread takes. */
+final class ProposalQueue {
+
+    static final Duration TIMEOUT = Duration.ofSeconds(10);
+
+    private static final int BATCH_CHANGES = 200;
+    private static final int BATCH_BYTES = 512 * 1024;
+
+    /**
+     * @param epoch set if this node proposed as the leader; the change is then written in that epoch or not at all
+     * @param isTaken set while the change may be reaching the backend, and by the timeout
+     */
+    record Proposal(ValidatedChange valid, Optional<RequestId> request, OptionalLong epoch, AtomicBoolean isTaken, CompletableFuture<Bytes> result) {}
+
+    private final Deque<Proposal> waiting = new ConcurrentLinkedDeque<>();
+
+    CompletionStage<Bytes> add(ValidatedChange valid, Optional<RequestId> request, OptionalLong epoch) {
+        Proposal proposal = new Proposal(valid, request, epoch, new AtomicBoolean(), new CompletableFuture<>());
+        waiting.add(proposal);
+        return proposal.result().orTimeout(TIMEOUT.toMillis(), TimeUnit.MILLISECONDS)
+                .exceptionallyCompose(failure -> CompletableFuture.failedFuture(failure instanceof TimeoutException ? timedOut(proposal, failure) : failure));
+    }
+
+    private RuntimeException timedOut(Proposal proposal, Throwable timeout) {
+        String message = "the change was not committed within " + TIMEOUT.toSeconds() + " s; check the backend database and the leader";
+        waiting.removeIf(queued -> queued.result().isDone());
+        return proposal.isTaken().getAndSet(true) ? new OutcomeUnknown(message, timeout) : new LogUnavailable(message);
+    }
+
+    /** @param epoch the epoch in which the batch will be written */
+    List<Proposal> take(long epoch) {
+        List<Proposal> batch = new ArrayList<>();
+        long bytes = 0;
+        for (Proposal next = waiting.poll(); next != null; next = waiting.poll()) {
+            bytes += next.valid().encoded().size();
+            if (batch.size() == BATCH_CHANGES || (!batch.isEmpty() && bytes > BATCH_BYTES)) {
+                waiting.addFirst(next);
+                break;
+            }
+            if (next.epoch().orElse(epoch) != epoch) {
+                next.result().completeExceptionally(new LogUnavailable("leadership changed before the change was written; retry"));
+            } else if (!next.result().isDone() && !next.isTaken().getAndSet(true)) {
+                batch.add(next);
+            }
+        }
+        return batch;
+    }
+
+    /** For a batch that certainly was not written. */
+    void putBack(List<Proposal> batch) {
+        for (int i = batch.size() - 1; i >= 0; i--) {
+            batch.get(i).isTaken().set(false);
+            waiting.addFirst(batch.get(i));
+        }
+    }
+
+    /** For a batch that may have been written. */
+    static void abandon(List<Proposal> batch, RuntimeException cause) {
+        batch.forEach(proposal -> proposal.result().completeExceptionally(
+                new OutcomeUnknown("the backend did not confirm the change: " + cause.getMessage(), cause)));
+    }
+
+    void rejectAll(String reason) {
+        for (Proposal next = waiting.poll(); next != null; next = waiting.poll()) {
+            next.result().completeExceptionally(new LogUnavailable(reason));
+        }
+    }
+
+    int size() {
+        return waiting.size();
+    }
+}

@@ -1,0 +1,194 @@
+package io.quorate.log.shared;
+
+import io.quorate.raft.core.log.Bytes;
+import io.quorate.statemachine.Change;
+import io.quorate.log.ChangeRejected;
+import io.quorate.statemachine.ClusterState;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.function.Consumer;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.time.Duration;
+import io.quorate.statemachine.Formats;
+import io.quorate.log.Group;
+import java.time.InstantSource;
+import io.quorate.log.Leadership;
+import java.util.List;
+import io.quorate.log.LogUnavailable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+import io.quorate.journal.shared.NodeTable;
+import java.util.Optional;
+import java.util.OptionalLong;
+import io.quorate.statemachine.Outcome;
+import io.quorate.log.ProposalPipeline;
+import io.quorate.log.ReplicatedLog;
+import io.quorate.raft.core.log.RequestId;
+import io.quorate.journal.shared.SharedStore;
+import io.quorate.log.StoreQuota;
+import io.quorate.journal.store.StoreSettings;
+import io.quorate.log.Unfailing;
+import io.quorate.log.ValidatedChange;
+/**
+ * The log of nodes that share a MySQL backend. The holder of a lease appends; the others read the entries and send their
+ * proposals through the backend. See docs/internals/adr/0012-shared-backend.md.
+ */
+public final class SharedLog implements ReplicatedLog {
+
+    /** The backend lost entries that this node had applied, and the node now has the backend's state. */
+    public record Rewind(long appliedIndex, long backendIndex, ClusterState lostState) {}
+
+    static final String STOPPED = "the log of this node is not running";
+
+    private static final Logger LOG = LoggerFactory.getLogger(SharedLog.class);
+
+    private final SharedStore store;
+    private final BackendLoop loop;
+    private final ProposalPipeline pipeline;
+    private final List<Consumer<ClusterState>> onApplied = new CopyOnWriteArrayList<>();
+    private final List<Consumer<Leadership>> onLeadership = new CopyOnWriteArrayList<>();
+    private final List<Consumer<Rewind>> onRewind = new CopyOnWriteArrayList<>();
+
+    public SharedLog(StoreSettings.Mysql backend, NodeTable.Identity self, Duration lease, StoreQuota quota, InstantSource clock) {
+        this.store = new SharedStore(backend, lease);
+        this.loop = new BackendLoop(store, self, lease, clock, new Notifier());
+        this.pipeline = new ProposalPipeline(this, this::commit, () -> quota, clock);
+    }
+
+    /** Call once. */
+    public void start() {
+        Thread thread = new Thread(loop, "shared-log");
+        thread.setDaemon(true);
+        thread.start();
+    }
+
+    /** Completes when a leader is known or there is {@link #trouble}. Fails if the backend cannot be opened. */
+    public CompletionStage<Void> ready() {
+        return loop.ready;
+    }
+
+    /** Completes after {@link #stop}; fails if the log stopped for another reason. */
+    public CompletionStage<Void> ended() {
+        return loop.ended;
+    }
+
+    /** Gives up leadership for good, if another node can take it. */
+    public void retire() {
+        if (loop.nodes.active().anyMatch(node -> !node.equals(loop.nodes.self()))) {
+            loop.retire();
+        }
+    }
+
+    /** Releases the lease and disconnects. */
+    public CompletionStage<Void> stop() {
+        loop.stop();
+        return loop.ended;
+    }
+
+    /** Why this node cannot work at present. */
+    public Optional<String> trouble() {
+        return loop.trouble();
+    }
+
+    public Group group() {
+        return new SharedGroup(loop);
+    }
+
+    @Override
+    public CompletionStage<Outcome> propose(Change change) {
+        return pipeline.propose(change, Optional.empty());
+    }
+
+    @Override
+    public CompletionStage<Outcome> propose(Change change, String requestId) {
+        return pipeline.propose(change, Optional.of(requestId));
+    }
+
+    @Override
+    public CompletionStage<Outcome> proposeForClient(Change change, Optional<String> requestId) {
+        return pipeline.proposeForClient(change, requestId);
+    }
+
+    private CompletionStage<Bytes> commit(ValidatedChange valid, Optional<RequestId> request) {
+        if (valid.encoded().size() > store.largestPayload()) {
+            throw new ChangeRejected(ChangeRejected.Reason.TOO_LARGE, "the change takes " + valid.encoded().size() + " bytes and the backend accepts "
+                    + store.largestPayload() + "; split it, or raise max_allowed_packet and MySQLOrchestratorMaxAllowedPacket");
+        }
+        if (!supports(valid.change().format())) {
+            return CompletableFuture.failedFuture(new LogUnavailable("this change needs log format " + valid.change().format() + "; upgrade all nodes first"));
+        }
+        OptionalLong epoch = loop.election.ownEpoch(System.nanoTime());
+        Optional<String> trouble = trouble();
+        if (epoch.isEmpty() && trouble.isPresent()) {
+            return CompletableFuture.failedFuture(new LogUnavailable(trouble.get()));
+        }
+        CompletionStage<Bytes> result = loop.queue.add(valid, request, epoch);
+        if (loop.isStopping()) {
+            loop.queue.rejectAll(STOPPED);
+        }
+        loop.wake();
+        return result;
+    }
+
+    @Override
+    public boolean supports(int format) {
+        return format <= Formats.CURRENT && loop.nodes.active().allMatch(node -> format <= node.format());
+    }
+
+    @Override
+    public ClusterState state() {
+        return loop.applied.kept().state();
+    }
+
+    /** Consults the clock, so a leader that was paused or disconnected finds out before its next step. */
+    @Override
+    public Leadership leadership() {
+        return loop.election.leadership(System::nanoTime, loop.nodes::nameOf);
+    }
+
+    @Override
+    public Subscription onApplied(Consumer<ClusterState> listener) {
+        return subscribe(onApplied, listener);
+    }
+
+    @Override
+    public Subscription onLeadership(Consumer<Leadership> listener) {
+        return subscribe(onLeadership, listener);
+    }
+
+    public Subscription onRewind(Consumer<Rewind> listener) {
+        return subscribe(onRewind, listener);
+    }
+
+    private static <T> Subscription subscribe(List<Consumer<T>> listeners, Consumer<T> listener) {
+        Consumer<T> guarded = new Unfailing<>(listener);
+        listeners.add(guarded);
+        return () -> listeners.remove(guarded);
+    }
+
+    private final class Notifier implements BackendLoop.Listener {
+        private Leadership announced = Leadership.NONE;
+
+        @Override
+        public void applied(ClusterState state) {
+            onApplied.forEach(listener -> listener.accept(state));
+        }
+
+        /** As with Raft, a late renewal is no change of leadership: each epoch is announced once. */
+        @Override
+        public void roundEnded() {
+            Leadership seen = leadership();
+            Leadership now = new Leadership(loop.election.holds(System.nanoTime()), seen.epoch(), seen.leader());
+            if (!now.equals(announced)) {
+                announced = now;
+                LOG.info("Leader of epoch {}: {}", now.epoch(), now.isLeader() ? "this node" : now.leader().orElse("none"));
+                onLeadership.forEach(listener -> listener.accept(now));
+            }
+        }
+
+        @Override
+        public void rewound(Rewind rewind) {
+            onRewind.forEach(listener -> listener.accept(rewind));
+        }
+    }
+}

@@ -1,0 +1,101 @@
+package io.quorate.log.shared;
+
+import java.util.concurrent.ArrayBlockingQueue;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.concurrent.BlockingQueue;
+import java.io.BufferedOutputStream;
+import io.quorate.journal.store.Checksum;
+import java.util.concurrent.CompletableFuture;
+import java.io.IOException;
+import java.io.InterruptedIOException;
+import io.quorate.log.Kept;
+import java.util.List;
+import java.util.Optional;
+import java.io.OutputStream;
+import io.quorate.journal.shared.SharedJournal;
+import io.quorate.journal.SnapshotEncoding;
+import io.quorate.journal.store.SnapshotRow;
+import io.quorate.journal.store.SnapshotTable;
+import java.io.UncheckedIOException;
+/** Encodes a snapshot on its own thread, a few chunks ahead of the reader, so that a large state delays no lease renewal. */
+final class SnapshotStream {
+
+    record Summary(int size, long checksum) {}
+
+    private static final int CHUNKS_AHEAD = 4;
+
+    private final SnapshotRow row;
+    private final BlockingQueue<byte[]> chunks = new ArrayBlockingQueue<>(CHUNKS_AHEAD);
+    private final CompletableFuture<Summary> summary;
+    private volatile boolean isCancelled;
+
+    SnapshotStream(Kept state, long index, long nowMillis) {
+        row = new SnapshotRow(SharedJournal.STREAM, index, nowMillis, AppliedLog.SERIALIZER.identifier(), AppliedLog.SERIALIZER.manifest(state), Optional.empty());
+        summary = CompletableFuture.supplyAsync(() -> encode(state.encoding()), task -> {
+            Thread thread = new Thread(task, "snapshot-encoder");
+            thread.setDaemon(true);
+            thread.start();
+        });
+    }
+
+    SnapshotRow row() {
+        return row;
+    }
+
+    List<byte[]> takeChunks() {
+        List<byte[]> ready = new ArrayList<>();
+        chunks.drainTo(ready);
+        return ready;
+    }
+
+    /** Present once all chunks were taken. */
+    Optional<Summary> summary() {
+        return summary.isDone() && chunks.isEmpty() ? Optional.of(summary.join()) : Optional.empty();
+    }
+
+    void cancel() {
+        isCancelled = true;
+        chunks.clear();
+    }
+
+    private Summary encode(SnapshotEncoding encoding) {
+        Checksum checksum = row.beginChecksum(encoding.size());
+        try (OutputStream out = new BufferedOutputStream(new Chunker(checksum), SnapshotTable.CHUNK)) {
+            encoding.writeTo(out);
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+        return new Summary(encoding.size(), row.endChecksum(checksum));
+    }
+
+    private final class Chunker extends OutputStream {
+        private final Checksum checksum;
+
+        Chunker(Checksum checksum) {
+            this.checksum = checksum;
+        }
+
+        @Override
+        public void write(int value) throws IOException {
+            write(new byte[] {(byte) value}, 0, 1);
+        }
+
+        @Override
+        public void write(byte[] bytes, int offset, int length) throws IOException {
+            checksum.addPart(bytes, offset, length);
+            int end = offset + length;
+            for (int from = offset; from < end; from += SnapshotTable.CHUNK) {
+                if (isCancelled) {
+                    throw new IOException("the snapshot was cancelled");
+                }
+                try {
+                    chunks.put(Arrays.copyOfRange(bytes, from, Math.min(end, from + SnapshotTable.CHUNK)));
+                } catch (InterruptedException e) {
+                    Thread.currentThread().interrupt();
+                    throw new InterruptedIOException("the snapshot was interrupted");
+                }
+            }
+        }
+    }
+}

@@ -1,0 +1,42 @@
+package io.quorate.publishing.external;
+
+import java.util.ArrayList;
+import io.quorate.statemachine.Change;
+import java.util.HexFormat;
+import io.quorate.statemachine.KeyValueChange;
+import io.quorate.statemachine.KeyValues;
+import java.util.List;
+import java.util.Map;
+import java.security.SecureRandom;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.TreeSet;
+/** Lets publishing continue after the log went backwards. */
+public final class PublicationReset {
+
+    private PublicationReset() {}
+
+    /**
+     * External stores hold stamps above the log's revision and would refuse every publication, so a new series begins.
+     * That publishes all keys again. Keys that reverted may name a replaced primary; they are deleted first, and written
+     * anew from the topology.
+     *
+     * @param before the store before the log went backwards
+     * @return changes to propose in order; each is refused if its key was written meanwhile
+     */
+    public static List<Change> of(String prefix, KeyValues before, KeyValues now) {
+        List<Change> changes = new ArrayList<>();
+        for (String key : now.withPrefix(prefix).keySet()) {
+            if (!before.get(key).equals(now.get(key))) {
+                changes.add(new KeyValueChange.WriteKeyValues(unchanged(key, now), new TreeMap<>(), new TreeSet<>(Set.of(key))));
+            }
+        }
+        String series = HexFormat.of().toHexDigits(new SecureRandom().nextInt());
+        changes.add(new KeyValueChange.WriteKeyValues(unchanged(StoredPrimaries.SERIES_KEY, now), new TreeMap<>(Map.of(StoredPrimaries.SERIES_KEY, series)), new TreeSet<>()));
+        return changes;
+    }
+
+    private static List<KeyValueChange.Condition> unchanged(String key, KeyValues store) {
+        return List.of(KeyValueChange.Condition.version(key, store.entry(key).map(KeyValues.Entry::version).orElse(0L)));
+    }
+}

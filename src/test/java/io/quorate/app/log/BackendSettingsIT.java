@@ -1,0 +1,150 @@
+package io.quorate.app.log;
+
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.assertj.core.api.Assertions.assertThat;
+import io.quorate.sandbox.FreePort;
+import java.util.HashMap;
+import java.io.IOException;
+import java.util.List;
+import io.quorate.app.LocalNode;
+import java.util.Map;
+import com.fasterxml.jackson.databind.ObjectMapper;
+import io.quorate.app.Operator;
+import java.nio.file.Path;
+import io.quorate.sandbox.SandboxServer;
+import io.quorate.sandbox.ServerDistribution;
+import io.quorate.sandbox.ServerSpec;
+import java.util.Set;
+import io.quorate.log.shared.SharedLogs;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.api.Test;
+import io.quorate.sandbox.TestServers;
+import static io.quorate.log.ReplicatedLogContract.until;
+import io.quorate.cluster.Certificates;
+
+/** Whole nodes that start from the sample configurations, with local addresses and the backend keys. */
+class BackendSettingsIT {
+
+    private final String schema = SharedLogs.newSchemaName();
+    private SandboxServer server = TestServers.shared(ServerDistribution.MYSQL_8_0);
+
+    @TempDir
+    private Path folder;
+
+    private LocalNode sample(String name, Map<String, ?> overrides) throws IOException {
+        Map<String, Object> settings = new ObjectMapper().readerForMapOf(Object.class).readValue(Path.of("conf", "quorate-" + name + ".conf.json").toFile());
+        settings.keySet().removeAll(Set.of("MySQLTopologyPassword", "SQLite3DataFile", "ListenAddress"));
+        settings.putAll(overrides);
+        return LocalNode.watching(List.of(), settings);
+    }
+
+    private LocalNode onMysql(Map<String, ?> overrides) throws IOException {
+        SharedLogs.grant(server::execute, schema);
+        Map<String, Object> settings = new HashMap<>(Map.of("MySQLOrchestratorPort", server.port(), "MySQLOrchestratorDatabase", schema,
+                "MySQLOrchestratorPassword", SharedLogs.PASSWORD, "BackendAllowUnsafeDurability", true));
+        settings.putAll(overrides);
+        return sample("semi-ha", settings);
+    }
+
+    private static Operator leading(LocalNode node) {
+        until(() -> node.readModel().leadership().isLeader());
+        return node.operator();
+    }
+
+    private static String recoveries(LocalNode node) {
+        return leading(node).command("check-global-recoveries").path("Details").asText();
+    }
+
+    private void assertRefused(Map<String, ?> settings, String cause) throws IOException {
+        try (LocalNode node = onMysql(settings)) {
+            assertThatThrownBy(node::operator).hasMessageContaining(cause).hasMessageNotContaining(SharedLogs.PASSWORD);
+        }
+    }
+
+    @Test
+    void singleAndSharedModeOpenEachOthersJournal() throws IOException {
+        try (LocalNode node = onMysql(Map.of("LogMode", "single", "MySQLOrchestratorMaxPoolConnections", 3, "MySQLOrchestratorMaxAllowedPacket", 1))) {
+            leading(node).command("disable-global-recoveries");
+            node.restart(Map.of("LogMode", "auto", "SkipOrchestratorDatabaseUpdate", true));
+            assertThat(recoveries(node)).isEqualTo("disabled");
+            leading(node).command("enable-global-recoveries");
+            node.restart(Map.of("LogMode", "single"));
+            assertThat(recoveries(node)).isEqualTo("enabled");
+            leading(node).command("disable-global-recoveries");
+            node.restart(Map.of("LogMode", "shared"));
+            assertThat(recoveries(node)).isEqualTo("disabled");
+        }
+    }
+
+    @Test
+    void aRefusalNamesItsKey() throws IOException {
+        for (Map.Entry<String, ?> setting : List.of(Map.entry("SkipOrchestratorDatabaseUpdate", true), Map.entry("BackendAllowUnsafeDurability", false),
+                Map.entry("PanicIfDifferentDatabaseDeploy", true), Map.entry("MySQLOrchestratorDatabase", ""))) {
+            assertRefused(Map.ofEntries(setting), setting.getKey());
+        }
+    }
+
+    @Test
+    void lostEntriesAreAudited() throws IOException {
+        try (LocalNode node = onMysql(Map.of())) {
+            leading(node).command("disable-global-recoveries");
+            server.execute("START TRANSACTION", "UPDATE " + schema + ".journal_lease SET version = -1, log_hash = 0", "DELETE FROM " + schema + ".journal_event",
+                    "UPDATE " + schema + ".journal_stream SET highest_nr = 0", "COMMIT");
+            until(() -> node.operator().read("audit").findValuesAsText("AuditType").contains("backend-rewound"));
+            assertThat(recoveries(node)).isEqualTo("enabled");
+        }
+    }
+
+    @Test
+    void theSqliteSampleKeepsItsStateAndMemoryDoesNot() throws IOException {
+        try (LocalNode node = sample("sqlite", Map.of())) {
+            leading(node).command("disable-global-recoveries");
+            node.restart();
+            assertThat(recoveries(node)).isEqualTo("disabled");
+            node.restart(Map.of("SQLite3DataFile", ":memory:"));
+            leading(node).command("disable-global-recoveries");
+            node.restart();
+            assertThat(recoveries(node)).isEqualTo("enabled");
+            assertThat(Path.of("quorate-log.db")).doesNotExist();
+        }
+    }
+
+    @Test
+    void theRaftSampleStarts() throws IOException {
+        String address = "127.0.0.1:" + FreePort.take();
+        try (LocalNode node = sample("raft", Map.of("RaftDataDir", folder.toString(), "RaftBind", address, "RaftNodes", List.of(address)))) {
+            assertThat(leading(node).read("raft-state").asText()).isEqualTo("Leader");
+        }
+    }
+
+    @Test
+    @Tag("long")
+    void usesMutualTlsAndRejectsAReadOnlyServer() throws Exception {
+        Certificates certificates = new Certificates(folder);
+        certificates.authority("ca");
+        Certificates.Issued own = certificates.certificate("ca", "server", "IP:127.0.0.1");
+        Certificates.Issued client = certificates.certificate("ca", "client", "DNS:client");
+        try (SandboxServer secured = TestServers.sandbox().start(ServerSpec.of(ServerDistribution.MYSQL_8_0).with("ssl-ca=" + own.authority(), "ssl-cert=" + own.chain(), "ssl-key=" + own.key()))) {
+            server = secured;
+            SharedLogs.grant(server::execute, schema);
+            server.execute("ALTER USER " + SharedLogs.USER + " REQUIRE X509", "GRANT SUPER ON *.* TO " + SharedLogs.USER);
+            assertRefused(Map.of(), "1045");
+            Map<String, Object> tls = new HashMap<>(Map.of("MySQLOrchestratorUseMutualTLS", true, "MySQLOrchestratorSSLCertFile", client.chain().toString(),
+                    "MySQLOrchestratorSSLPrivateKeyFile", client.key().toString()));
+            assertRefused(tls, "MySQLOrchestratorSSL");
+            tls.put("MySQLOrchestratorSSLCAFile", own.authority().toString());
+            try (LocalNode node = onMysql(tls)) {
+                leading(node);
+                server.execute("SET GLOBAL read_only = ON");
+                until(() -> node.readModel().node().trouble().orElse("").contains("1290"));
+                server.execute("SET GLOBAL read_only = OFF");
+                leading(node);
+                node.restart(Map.of("MySQLOrchestratorHost", "localhost"));
+                assertThatThrownBy(node::operator).hasMessageContaining("MySQLOrchestratorSSL");
+                node.restart(Map.of("MySQLOrchestratorSSLSkipVerify", true, "LogMode", "single"));
+                assertThat(recoveries(node)).isEqualTo("enabled");
+            }
+        }
+    }
+}

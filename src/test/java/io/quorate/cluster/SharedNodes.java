@@ -1,0 +1,51 @@
+package io.quorate.cluster;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import java.io.IOException;
+import java.util.LinkedHashMap;
+import java.util.Map;
+import com.fasterxml.jackson.databind.ObjectMapper;
+import java.nio.file.Path;
+import io.quorate.sandbox.SandboxServer;
+import io.quorate.sandbox.ServerDistribution;
+import io.quorate.sandbox.ServerSpec;
+import io.quorate.log.shared.SharedLogs;
+import io.quorate.sandbox.TestServers;
+/** Node processes that start from the sample configuration for a shared backend. */
+public final class SharedNodes {
+
+    private SharedNodes() {}
+
+    /** Lays out nodes on a new schema, which they have to create. */
+    public static NodeGroup on(SandboxServer backend, Network network, NodeOptions options) throws IOException {
+        String schema = SharedLogs.newSchemaName();
+        SharedLogs.grant(backend::execute, schema);
+        Map<String, String> settings = new LinkedHashMap<>();
+        new ObjectMapper().readTree(Path.of("conf/quorate-shared.conf.json").toFile()).properties()
+                .forEach(field -> settings.put(field.getKey(), field.getValue().toString()));
+        settings.put("MySQLOrchestratorPort", Integer.toString(backend.port()));
+        settings.put("MySQLOrchestratorDatabase", NodeFile.text(schema));
+        settings.put("MySQLOrchestratorPassword", NodeFile.text(SharedLogs.PASSWORD));
+        settings.put("MySQLTopologyPassword", NodeFile.text("quorate"));
+        settings.putAll(options.settings());
+        NodeGroup group = NodeGroup.of(network, options);
+        for (ClusterNode node : group.nodes()) {
+            new NodeFile(node.file().path(), settings).set("ListenAddress", NodeFile.text(node.http().getHostString() + ":" + node.http().getPort()));
+        }
+        return group;
+    }
+
+    public static SandboxServer durableServer() {
+        return TestServers.sandbox(ServerDistribution.MYSQL_8_0).start(ServerSpec.of(ServerDistribution.MYSQL_8_0)
+                .with("innodb-flush-log-at-trx-commit=1", "sync-binlog=1", "innodb-flush-method=fsync"));
+    }
+
+    /** Starts the nodes that do not run, and waits until all reach the leader. */
+    public static void start(NodeGroup group) {
+        group.nodes().stream().filter(node -> !node.isRunning()).forEach(ClusterNode::start);
+        group.await("all nodes reach the leader", () -> group.nodes().stream().allMatch(node -> {
+            assertThat(node.isRunning()).as(node::said).isTrue();
+            return node.get("/api/routed-leader-check").filter(PlainHttp.Answer::isOk).isPresent();
+        }));
+    }
+}

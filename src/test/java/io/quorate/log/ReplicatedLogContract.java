@@ -1,0 +1,103 @@
+package io.quorate.log;
+
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.assertj.core.api.Assertions.assertThat;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import java.util.concurrent.Callable;
+import io.quorate.statemachine.Change;
+import io.quorate.statemachine.ClusterState;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.time.Duration;
+import java.util.stream.IntStream;
+import io.quorate.statemachine.KeyValueChange;
+import java.util.List;
+import java.util.Map;
+import io.quorate.statemachine.NoteChange;
+import io.quorate.statemachine.Outcome;
+import io.quorate.raft.actor.RaftNode;
+import org.junit.jupiter.api.Test;
+import java.util.concurrent.TimeUnit;
+import java.util.TreeMap;
+import static org.awaitility.Awaitility.await;
+
+/** What every {@link ReplicatedLog} promises. */
+public abstract class ReplicatedLogContract {
+
+    private ReplicatedLog log;
+
+    /** Starts the log on this test's storage, which outlasts {@link #stop}. */
+    protected abstract ReplicatedLog start();
+
+    /** May be called twice. */
+    protected abstract void stop();
+
+    protected abstract Group group();
+
+    public static Change put(String key, String value) {
+        return new KeyValueChange.PutKeyValues(new TreeMap<>(Map.of(key, value)));
+    }
+
+    public static <T> T join(CompletionStage<T> stage) {
+        return stage.toCompletableFuture().copy().orTimeout(60, TimeUnit.SECONDS).join();
+    }
+
+    public static void until(Callable<Boolean> condition) {
+        await().atMost(Duration.ofSeconds(90)).pollInterval(Duration.ofMillis(20)).until(condition);
+    }
+
+    @BeforeEach
+    void open() {
+        log = start();
+        until(() -> log.leadership().leader().isPresent());
+        join(group().readBarrier());
+    }
+
+    @AfterEach
+    void close() {
+        stop();
+    }
+
+    @Test
+    void appliesInOrderAndKeepsEverythingOverARestart() {
+        List<Long> revisions = new CopyOnWriteArrayList<>();
+        log.onApplied(state -> revisions.add(state.keyValues().revision()));
+        for (int round = 0; round < 11; round++) {
+            String key = "k" + round;
+            IntStream.range(0, 200).mapToObj(i -> log.propose(put(key, "é😀" + i))).toList().forEach(ReplicatedLogContract::join);
+            assertThat(log.state().keyValues().get(key)).contains("é😀199");
+        }
+        until(() -> revisions.contains(2200L));
+        assertThat(revisions).isSorted();
+        ClusterState before = log.state();
+        long epoch = log.leadership().epoch();
+        stop();
+        open();
+        assertThat(log.state()).isEqualTo(before);
+        assertThat(log.leadership().epoch()).isGreaterThan(epoch);
+    }
+
+    @Test
+    void appliesARequestIdOnceEvenAfterARestart() {
+        Outcome first = join(log.propose(put("k", "1"), "r1"));
+        join(log.propose(put("k", "2")));
+        assertThat(join(log.propose(put("k", "1"), "r1"))).isEqualTo(first);
+        stop();
+        open();
+        assertThat(join(log.propose(put("k", "1"), "r1"))).isEqualTo(first);
+        assertThat(log.state().keyValues().get("k")).contains("2");
+    }
+
+    @Test
+    void tellsRefusedRejectedAndUnavailableApart() {
+        log.onApplied(state -> { throw new IllegalStateException("a faulty listener"); });
+        assertThat(join(log.propose(new NoteChange.EndMaintenance(7))).isDone()).isFalse();
+        assertThatThrownBy(() -> join(log.propose(put("k", "x".repeat(RaftNode.MAX_COMMAND_BYTES))))).hasCauseInstanceOf(ChangeRejected.class);
+        assertThat(join(log.propose(put("k", "1"))).isDone()).isTrue();
+        assertThat(log.state().keyValues().revision()).isEqualTo(1);
+        stop();
+        assertThat(group().leadsNow()).isFalse();
+        assertThatThrownBy(() -> join(log.propose(put("k", "2")))).hasCauseInstanceOf(LogUnavailable.class);
+    }
+}

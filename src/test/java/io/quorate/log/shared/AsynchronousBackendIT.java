@@ -1,0 +1,141 @@
+package io.quorate.log.shared;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import java.time.Duration;
+import java.io.IOException;
+import io.quorate.statemachine.KeyValues;
+import java.util.List;
+import java.nio.file.Path;
+import io.quorate.sandbox.ReplicationLink;
+import io.quorate.sandbox.SandboxServer;
+import io.quorate.sandbox.SandboxTopology;
+import io.quorate.sandbox.ServerDistribution;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.api.Test;
+import io.quorate.sandbox.TestServers;
+import static io.quorate.log.ReplicatedLogContract.join;
+import static io.quorate.log.ReplicatedLogContract.put;
+import static io.quorate.log.ReplicatedLogContract.until;
+
+@Tag("long")
+class AsynchronousBackendIT {
+
+    private static final Duration PATIENCE = Duration.ofSeconds(60);
+
+    @TempDir
+    private Path folder;
+
+    private static SandboxTopology pair(String format) {
+        return TestServers.topology(ServerDistribution.MYSQL_8_0).with("binlog-format=" + format).replicas(1).start();
+    }
+
+    @Test
+    void aPlannedSwitchLosesNothingAndAForcedOneIsReported() throws IOException {
+        try (SandboxTopology pair = pair("ROW"); BackendProxy proxy = new BackendProxy(folder); SharedLogs logs = new SharedLogs(pair.primary()::execute)) {
+            SandboxServer first = pair.primary();
+            SandboxServer second = pair.replicas().get(0);
+            proxy.routeTo(first.port());
+            logs.startAll(List.of(proxy.port, proxy.port, proxy.port));
+            try (Workload load = new Workload(logs)) {
+                first.execute("SET GLOBAL read_only = ON");
+                until(() -> logs.all.stream().allMatch(log -> log.trouble().isPresent()));
+                pair.awaitCaughtUp(PATIENCE);
+                promote(second);
+                first.replication().follow(second, ReplicationLink.standard());
+                proxy.routeTo(second.port());
+                load.assertNothingLost();
+            }
+            SandboxTopology.awaitCaughtUp(first, second, PATIENCE);
+            first.replication().stop();
+            writeEverywhere(logs, "lost");
+            long epoch = logs.all.get(0).leadership().epoch();
+            second.kill();
+            promote(first);
+            proxy.routeTo(first.port());
+            writeEverywhere(logs, "after");
+            assertThat(logs.rewinds).hasSize(3);
+            assertThat(logs.all.get(0).state().keyValues().get("lost")).isEmpty();
+            assertThat(logs.all.get(0).leadership().epoch()).isGreaterThan(epoch);
+        }
+    }
+
+    @Test
+    void aStatementBasedPairConvergesAfterAFailoverWithLoss() throws IOException {
+        try (SandboxTopology pair = pair("STATEMENT"); BackendProxy proxy = new BackendProxy(folder); SharedLogs logs = new SharedLogs(pair.primary()::execute)) {
+            SandboxServer first = pair.primary();
+            SandboxServer second = coPrimary(pair);
+            first.execute(BackendProxy.CHECK_USER + " IDENTIFIED WITH mysql_native_password BY ''");
+            pair.awaitCaughtUp(PATIENCE);
+            proxy.prefer(first.port(), second.port());
+            logs.startAll(List.of(proxy.port, proxy.port, proxy.port));
+            writeEverywhere(logs, "before");
+            pair.awaitCaughtUp(PATIENCE);
+            second.replication().stop();
+            writeEverywhere(logs, "lost");
+            first.kill();
+            writeEverywhere(logs, "after");
+            assertThat(logs.rewinds).hasSize(3);
+            long epoch = logs.all.get(0).leadership().epoch();
+            first.start();
+            first.execute("SET GLOBAL read_only = OFF");
+            reconnect(first, second);
+            until(() -> logs.all.get(0).leadership().epoch() > epoch);
+            assertConverged(logs, first, second);
+        }
+    }
+
+    @Test
+    void theNewerEpochWinsOnBothServersAfterASplitBrain() {
+        try (SandboxTopology pair = pair("STATEMENT"); SharedLogs logs = new SharedLogs(pair.primary()::execute)) {
+            SandboxServer first = pair.primary();
+            SandboxServer second = coPrimary(pair);
+            SharedLog left = logs.start(first.port());
+            pair.awaitCaughtUp(PATIENCE);
+            SharedLog right = logs.start(second.port());
+            writeEverywhere(logs, "before");
+            pair.servers().forEach(server -> server.replication().stop());
+            until(() -> left.leadership().isLeader() && right.leadership().isLeader());
+            SharedLogs.write(left, "lost");
+            SharedLogs.write(right, "after");
+            reconnect(first, second);
+            assertConverged(logs, first, second);
+            assertThat(logs.rewinds).isNotEmpty();
+        }
+    }
+
+    private static void assertConverged(SharedLogs logs, SandboxServer first, SandboxServer second) {
+        writeEverywhere(logs, "last");
+        logs.startAll(List.of(first.port(), second.port()));
+        logs.awaitEqualStates();
+        KeyValues stored = logs.all.get(0).state().keyValues();
+        assertThat(Stream.of("before", "lost", "after", "last").filter(key -> stored.get(key).isPresent())).containsExactly("before", "after", "last");
+        assertThat(List.of(first, second)).allMatch(server -> server.replication().isRunning());
+        until(() -> logs.all.stream().filter(log -> log.leadership().isLeader()).count() == 1);
+    }
+
+    private static void reconnect(SandboxServer first, SandboxServer second) {
+        first.replication().start();
+        second.replication().start();
+        SandboxTopology.awaitCaughtUp(first, second, PATIENCE);
+        SandboxTopology.awaitCaughtUp(second, first, PATIENCE);
+    }
+
+    private static SandboxServer coPrimary(SandboxTopology pair) {
+        SandboxServer second = pair.replicas().get(0);
+        second.execute("SET GLOBAL read_only = OFF");
+        pair.primary().replication().follow(second, ReplicationLink.standard());
+        return second;
+    }
+
+    private static void promote(SandboxServer server) {
+        server.replication().reset();
+        server.execute("SET GLOBAL read_only = OFF");
+    }
+
+    private static void writeEverywhere(SharedLogs logs, String key) {
+        SharedLogs.write(logs.all.get(0), key);
+        logs.awaitEqualStates();
+    }
+}

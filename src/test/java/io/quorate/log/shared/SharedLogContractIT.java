@@ -1,0 +1,32 @@
+package io.quorate.log.shared;
+
+import io.quorate.log.Group;
+import io.quorate.log.ReplicatedLog;
+import io.quorate.log.ReplicatedLogContract;
+import io.quorate.sandbox.SandboxServer;
+import io.quorate.sandbox.ServerDistribution;
+import io.quorate.sandbox.TestServers;
+/** Runs the contract on a follower, whose proposals also pass through the leader. */
+class SharedLogContractIT extends ReplicatedLogContract {
+
+    private final SandboxServer server = TestServers.shared(ServerDistribution.MYSQL_8_0);
+    private final SharedLogs logs = new SharedLogs(server::execute);
+    private SharedLog follower;
+
+    @Override
+    protected ReplicatedLog start() {
+        logs.start(server.port());
+        follower = logs.start(server.port());
+        return follower;
+    }
+
+    @Override
+    protected void stop() {
+        logs.close();
+    }
+
+    @Override
+    protected Group group() {
+        return follower.group();
+    }
+}

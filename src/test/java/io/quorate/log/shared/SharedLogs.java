@@ -1,0 +1,97 @@
+package io.quorate.log.shared;
+
+import java.util.concurrent.atomic.AtomicInteger;
+import com.typesafe.config.ConfigFactory;
+import java.util.function.Consumer;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.time.Duration;
+import io.quorate.statemachine.Formats;
+import java.time.InstantSource;
+import java.util.stream.IntStream;
+import java.util.List;
+import java.util.Map;
+import io.quorate.journal.shared.NodeTable;
+import io.quorate.log.StoreQuota;
+import io.quorate.journal.store.StoreSettings;
+import java.util.UUID;
+import static io.quorate.log.ReplicatedLogContract.join;
+import static io.quorate.log.ReplicatedLogContract.put;
+import static io.quorate.log.ReplicatedLogContract.until;
+
+/** Logs in this process on one new schema, with an account that has only the documented grant. */
+public final class SharedLogs implements AutoCloseable {
+
+    public static final String USER = "quorate_backend";
+    public static final String PASSWORD = "s3cret";
+
+    private static final AtomicInteger SCHEMAS = new AtomicInteger();
+
+    final String schema = newSchemaName();
+    final List<SharedLog> all = new CopyOnWriteArrayList<>();
+    final List<SharedLog.Rewind> rewinds = new CopyOnWriteArrayList<>();
+
+    SharedLogs(Consumer<String> root) {
+        grant(root, schema);
+    }
+
+    public static String newSchemaName() {
+        return "shared" + SCHEMAS.incrementAndGet();
+    }
+
+    public static void grant(Consumer<String> root, String schema) {
+        root.accept("CREATE USER IF NOT EXISTS " + USER + "@'%' IDENTIFIED BY '" + PASSWORD + "'");
+        root.accept("GRANT ALL ON " + schema + ".* TO " + USER + "@'%'");
+    }
+
+    /** @param overrides keys of the section {@code store.mysql} */
+    StoreSettings settings(int port, Map<String, ?> overrides) {
+        return StoreSettings.from(ConfigFactory.parseMap(overrides).withFallback(ConfigFactory.parseMap(Map.of(
+                "url", "jdbc:mysql://127.0.0.1:" + port + "/" + schema, "user", USER, "password", PASSWORD, "allow-unsafe-durability", true)))
+                .atKey("mysql").withFallback(ConfigFactory.load().getConfig("quorate.journal.store")));
+    }
+
+    SharedLog launch(int port, Map<String, ?> overrides) {
+        SharedLog log = new SharedLog(settings(port, overrides).mysql(),
+                new NodeTable.Identity(UUID.randomUUID().toString(), "n" + all.size(), "", "test", Formats.CURRENT),
+                Duration.ofMillis(2500), StoreQuota.configured(0), InstantSource.system());
+        log.onRewind(rewinds::add);
+        all.add(log);
+        log.start();
+        return log;
+    }
+
+    SharedLog start(int port) {
+        SharedLog log = launch(port, Map.of());
+        join(log.ready());
+        return log;
+    }
+
+    /** At the same time, so that they race to create the tables. */
+    void startAll(List<Integer> ports) {
+        ports.stream().map(port -> launch(port, Map.of())).toList().forEach(log -> join(log.ready()));
+    }
+
+    /** The index of the leader, once there is one. */
+    int leader() {
+        AtomicInteger found = new AtomicInteger(-1);
+        until(() -> {
+            IntStream.range(0, all.size()).filter(i -> all.get(i).leadership().isLeader()).forEach(found::set);
+            return found.get() >= 0;
+        });
+        return found.get();
+    }
+
+    /** Retries until the write is acknowledged. */
+    static void write(SharedLog log, String key) {
+        until(() -> join(log.propose(put(key, "1"), key).handle((outcome, failure) -> failure == null)));
+    }
+
+    void awaitEqualStates() {
+        until(() -> all.stream().allMatch(log -> log.trouble().isEmpty() && log.state().equals(all.get(0).state())));
+    }
+
+    @Override
+    public void close() {
+        all.stream().map(SharedLog::stop).toList().forEach(ended -> join(ended.exceptionally(failure -> null)));
+    }
+}

@@ -1,0 +1,125 @@
+package io.quorate.log.shared;
+
+import java.util.ArrayList;
+import io.quorate.sandbox.FreePort;
+import java.io.IOException;
+import java.util.List;
+import java.util.Optional;
+import java.nio.file.Path;
+import io.quorate.sandbox.SandboxServer;
+import io.quorate.sandbox.ServerDistribution;
+import io.quorate.sandbox.ServerSpec;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.api.Test;
+import io.quorate.sandbox.TestServers;
+import java.util.UUID;
+import static io.quorate.log.ReplicatedLogContract.join;
+import static io.quorate.log.ReplicatedLogContract.put;
+import static io.quorate.log.ReplicatedLogContract.until;
+
+/** Never two leaders and no acknowledged change lost, whatever happens to the backend. */
+@Tag("long")
+class SynchronousBackendIT {
+
+    @TempDir
+    private Path folder;
+
+    @Test
+    void oneServerIsPausedAndKilled() {
+        try (SandboxServer server = TestServers.sandbox(ServerDistribution.MYSQL_8_0).start(ServerDistribution.MYSQL_8_0);
+                SharedLogs logs = new SharedLogs(server::execute)) {
+            logs.startAll(List.of(server.port(), server.port(), server.port()));
+            try (Workload load = new Workload(logs)) {
+                server.pause();
+                until(() -> logs.all.stream().allMatch(log -> log.trouble().isPresent() && !log.leadership().isLeader()));
+                server.resume();
+                load.awaitProgress();
+                server.kill();
+                server.start();
+                load.assertNothingLost();
+            }
+        }
+    }
+
+    @Test
+    void galeraWithAWriterPerNode() throws IOException {
+        try (GaleraCluster galera = new GaleraCluster(folder)) {
+            galera.start();
+            try (SharedLogs logs = new SharedLogs(sql -> galera.execute(0, sql))) {
+                logs.startAll(galera.ports);
+                try (Workload load = new Workload(logs)) {
+                    int isolated = logs.leader();
+                    galera.execute(isolated, "SET GLOBAL wsrep_provider_options = 'gmcast.isolate=1'");
+                    until(() -> logs.leader() != isolated && logs.all.get(isolated).trouble().isPresent());
+                    load.awaitProgress();
+                    galera.execute(isolated, "SET GLOBAL wsrep_provider_options = 'gmcast.isolate=0'");
+                    until(() -> galera.isSynced(isolated));
+
+                    int paused = logs.leader();
+                    galera.signal(paused, "STOP");
+                    until(() -> logs.leader() != paused);
+                    load.awaitProgress();
+                    galera.signal(paused, "CONT");
+                    load.assertNothingLost();
+                }
+            }
+        }
+    }
+
+    @Test
+    void galeraWithOneWriterBehindHaproxy() throws IOException {
+        try (GaleraCluster galera = new GaleraCluster(folder); BackendProxy proxy = new BackendProxy(folder)) {
+            galera.start();
+            galera.execute(0, BackendProxy.CHECK_USER);
+            proxy.prefer(galera.ports.get(0), galera.ports.get(1));
+            try (SharedLogs logs = new SharedLogs(sql -> galera.execute(0, sql))) {
+                logs.startAll(List.of(proxy.port, proxy.port, proxy.port));
+                try (Workload load = new Workload(logs)) {
+                    galera.signal(0, "KILL");
+                    load.assertNothingLost();
+                }
+            }
+        }
+    }
+
+    @Test
+    void groupReplicationLosesItsPrimary() throws IOException {
+        List<SandboxServer> members = new ArrayList<>();
+        try (BackendProxy proxy = new BackendProxy(folder)) {
+            startGroup(members);
+            proxy.routeTo(members.get(0).port());
+            try (SharedLogs logs = new SharedLogs(members.get(0)::execute)) {
+                logs.startAll(List.of(proxy.port, proxy.port, proxy.port));
+                try (Workload load = new Workload(logs)) {
+                    members.get(0).pause();
+                    until(() -> logs.all.stream().noneMatch(log -> log.leadership().isLeader()));
+                    members.get(0).resume();
+                    load.awaitProgress();
+                    members.get(0).kill();
+                    proxy.routeTo(members.get(1).port());
+                    load.assertNothingLost();
+                }
+            }
+        } finally {
+            members.forEach(SandboxServer::close);
+        }
+    }
+
+    /** The weights make the members primary in their order. */
+    private static void startGroup(List<SandboxServer> members) {
+        List<String> addresses = Stream.generate(() -> "127.0.0.1:" + FreePort.take()).limit(3).toList();
+        String name = UUID.randomUUID().toString();
+        for (int i = 0; i < 3; i++) {
+            SandboxServer member = TestServers.sandbox(ServerDistribution.MYSQL_9).start(ServerSpec.of(ServerDistribution.MYSQL_9).with(
+                    "plugin-load-add=group_replication.so", "group-replication-start-on-boot=OFF", "group-replication-group-name=" + name,
+                    "group-replication-local-address=" + addresses.get(i), "group-replication-group-seeds=" + String.join(",", addresses),
+                    "group-replication-ip-allowlist=127.0.0.1", "group-replication-recovery-get-public-key=ON",
+                    "group-replication-member-weight=" + (90 - i), "group-replication-bootstrap-group=" + (i == 0 ? "ON" : "OFF")));
+            members.add(member);
+            member.execute("START GROUP_REPLICATION USER = 'repl', PASSWORD = 'repl'");
+        }
+        until(() -> members.get(0).queryOne("SELECT COUNT(*) FROM performance_schema.replication_group_members WHERE member_state = 'ONLINE'").equals(Optional.of("3")));
+    }
+}

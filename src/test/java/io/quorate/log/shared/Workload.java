@@ -1,0 +1,94 @@
+package io.quorate.log.shared;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import java.util.ArrayList;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.stream.IntStream;
+import io.quorate.statemachine.KeyValues;
+import io.quorate.log.Leadership;
+import java.util.List;
+import java.util.concurrent.locks.LockSupport;
+import io.quorate.log.LogUnavailable;
+import io.quorate.log.OutcomeUnknown;
+import java.util.Set;
+import java.util.concurrent.TimeUnit;
+import static io.quorate.log.ReplicatedLogContract.join;
+import static io.quorate.log.ReplicatedLogContract.put;
+import static io.quorate.log.ReplicatedLogContract.until;
+
+/** Writes distinct keys through every node, and watches for two leaders. */
+final class Workload implements AutoCloseable {
+
+    private final SharedLogs logs;
+    private final Set<String> acknowledged = ConcurrentHashMap.newKeySet();
+    private final Set<String> unavailable = ConcurrentHashMap.newKeySet();
+    private final AtomicInteger keys = new AtomicInteger();
+    private final ExecutorService threads = Executors.newCachedThreadPool();
+    private final List<CompletableFuture<Void>> tasks = new ArrayList<>();
+    private volatile boolean isOver;
+
+    Workload(SharedLogs logs) {
+        this.logs = logs;
+        logs.all.forEach(log -> repeat(() -> write(log)));
+        repeat(this::checkLeaders);
+        awaitProgress();
+    }
+
+    private void repeat(Runnable task) {
+        tasks.add(CompletableFuture.runAsync(() -> {
+            while (!isOver) {
+                task.run();
+                LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(20));
+            }
+        }, threads));
+    }
+
+    private void write(SharedLog log) {
+        String key = "key" + keys.incrementAndGet();
+        try {
+            join(log.propose(put(key, "1")));
+            acknowledged.add(key);
+        } catch (CompletionException e) {
+            assertThat(e.getCause()).isInstanceOfAny(LogUnavailable.class, OutcomeUnknown.class);
+            if (e.getCause() instanceof LogUnavailable) {
+                unavailable.add(key);
+            }
+        }
+    }
+
+    /** Once any node knows an epoch, no node may lead in an earlier one. */
+    private void checkLeaders() {
+        long newest = logs.all.stream().mapToLong(log -> log.leadership().epoch()).max().orElseThrow();
+        assertThat(logs.all.stream().map(SharedLog::leadership).filter(Leadership::isLeader).map(Leadership::epoch))
+                .doesNotHaveDuplicates().allMatch(epoch -> epoch >= newest);
+    }
+
+    void awaitProgress() {
+        int before = acknowledged.size();
+        until(() -> acknowledged.size() >= before + 20);
+    }
+
+    /** Ends the load. All nodes must be able to reach the backend. */
+    void assertNothingLost() {
+        awaitProgress();
+        close();
+        tasks.forEach(task -> join(task));
+        logs.awaitEqualStates();
+        KeyValues stored = logs.all.get(0).state().keyValues();
+        assertThat(acknowledged).allMatch(key -> stored.get(key).isPresent());
+        assertThat(unavailable).noneMatch(key -> stored.get(key).isPresent());
+        assertThat(IntStream.rangeClosed(1, keys.get()).filter(i -> stored.get("key" + i).isPresent()).count()).as("each write applied once").isEqualTo(stored.revision());
+        assertThat(logs.rewinds).isEmpty();
+    }
+
+    @Override
+    public void close() {
+        isOver = true;
+        threads.shutdown();
+    }
+}
