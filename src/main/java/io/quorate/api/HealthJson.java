@@ -1,7 +1,7 @@
 package io.quorate.api;
 
-import io.quorate.log.GroupStatus;
 import com.fasterxml.jackson.core.JsonGenerator;
+import io.quorate.log.GroupStatus;
 import java.io.IOException;
 import java.time.Instant;
 import java.util.List;
@@ -29,7 +29,7 @@ public record HealthJson(
         Instant startedAt,
         Instant lastReported,
         Optional<Membership> membership,
-List<GroupStatus.MemberStatus> backendNodes,
+        List<GroupStatus.MemberStatus> backendNodes,
         List<Store> stores)
         implements Json.Body {
 
@@ -76,9 +76,11 @@ List<GroupStatus.MemberStatus> backendNodes,
         json.writeStartArray();
         writeNode(
                 json, hostname, token, version, Timestamps.text(startedAt), database, Timestamps.rfc3339(lastReported));
-for (GroupStatus.MemberStatus node : backendNodes) {
-    if (node.active() && !token.equals(node.labels().get("token"))) { writeBackendNode(json, node); }
-}
+        for (GroupStatus.MemberStatus node : backendNodes) {
+            if (node.active() && !token.equals(node.labels().get("token"))) {
+                writeBackendNode(json, node);
+            }
+        }
         json.writeEndArray();
         json.writeStringField("RaftLeader", membership.map(Membership::leader).orElse(""));
         json.writeBooleanField("IsRaftLeader", membership.isPresent() && isLeader);
@@ -117,21 +119,32 @@ for (GroupStatus.MemberStatus node : backendNodes) {
 
     /** In a group only the leader's address is known of it. */
     private void writeActiveNode(JsonGenerator json) throws IOException {
-Optional<GroupStatus.MemberStatus> holder = backendNodes.stream().filter(node -> Boolean.parseBoolean(node.labels().get("leader"))).findFirst();
+        Optional<GroupStatus.MemberStatus> holder = backendNodes.stream()
+                .filter(node -> Boolean.parseBoolean(node.labels().get("leader")))
+                .findFirst();
         if (membership.isPresent()) {
             writeNode(json, membership.get().leader(), "", "", "", "", NEVER);
         } else if (isLeader) {
             writeNode(json, hostname, token, "", Timestamps.text(startedAt), "", NEVER);
-} else if (holder.isPresent()) { writeBackendNode(json, holder.get());
+        } else if (holder.isPresent()) {
+            writeBackendNode(json, holder.get());
         } else {
             writeNode(json, "", "", "", "", "", NEVER);
         }
     }
 
     private void writeBackendNode(JsonGenerator json, GroupStatus.MemberStatus node) throws IOException {
-writeNode(json, node.id(), node.labels().getOrDefault("token", ""), node.labels().getOrDefault("version", ""), "", "",
- node.lastContact().map(age -> Timestamps.rfc3339(lastReported.minus(age))).orElse(NEVER));
-}
+        writeNode(
+                json,
+                node.id(),
+                node.labels().getOrDefault("token", ""),
+                node.labels().getOrDefault("version", ""),
+                "",
+                "",
+                node.lastContact()
+                        .map(age -> Timestamps.rfc3339(lastReported.minus(age)))
+                        .orElse(NEVER));
+    }
 
     private void writeTrouble(JsonGenerator json) throws IOException {
         if (trouble.isEmpty()) {

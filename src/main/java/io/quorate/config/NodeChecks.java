@@ -134,7 +134,11 @@ final class NodeChecks {
         if (mode.equals("shared")) {
             shared(c, checks);
         } else if (!c.get(BackendKeys.BACKEND_LEASE_MILLIS).equals(BackendKeys.BACKEND_LEASE_MILLIS.initial())) {
-            checks.refuse(BackendKeys.BACKEND_LEASE_MILLIS, "BackendLeaseMillis is set while LogMode is \"" + mode + "\", which has no lease; remove it, or set LogMode to \"shared\"", RaftKeys.LOG_MODE);
+            checks.refuse(
+                    BackendKeys.BACKEND_LEASE_MILLIS,
+                    "BackendLeaseMillis is set while LogMode is \"" + mode
+                            + "\", which has no lease; remove it, or set LogMode to \"shared\"",
+                    RaftKeys.LOG_MODE);
         }
         if (c.get(RaftKeys.PROBE_ASSIGNMENT).equals("shared")
                 && c.get(RecoveryKeys.FAILURE_AGREEMENT).equals("leader")) {
@@ -150,7 +154,8 @@ final class NodeChecks {
         if (c.get(BackendKeys.BACKEND_DB).equals("sqlite")) {
             checks.refuse(
                     RaftKeys.LOG_MODE,
-                    "LogMode is \"shared\" while BackendDB is \"sqlite\"; a file cannot be shared by several nodes." + " Set BackendDB to \"mysql\", or use Raft",
+                    "LogMode is \"shared\" while BackendDB is \"sqlite\"; a file cannot be shared by several nodes."
+                            + " Set BackendDB to \"mysql\", or use Raft",
                     BackendKeys.BACKEND_DB);
         }
     }

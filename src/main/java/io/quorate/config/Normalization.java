@@ -83,7 +83,9 @@ final class Normalization {
         if (c.get(RaftKeys.RAFT_ENABLED)) {
             return "raft";
         }
-        boolean canShare = c.get(BackendKeys.BACKEND_DB).equals("mysql") && c.get(RecoveryKeys.FAILURE_AGREEMENT).equals("leader") && c.get(RaftKeys.PROBE_ASSIGNMENT).equals("all");
+        boolean canShare = c.get(BackendKeys.BACKEND_DB).equals("mysql")
+                && c.get(RecoveryKeys.FAILURE_AGREEMENT).equals("leader")
+                && c.get(RaftKeys.PROBE_ASSIGNMENT).equals("all");
         return canShare ? "shared" : "single";
     }
 

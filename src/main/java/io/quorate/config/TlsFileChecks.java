@@ -1,7 +1,7 @@
 package io.quorate.config;
 
-import io.quorate.settings.BackendKeys;
 import io.quorate.config.Finding.Severity;
+import io.quorate.settings.BackendKeys;
 import io.quorate.settings.HttpSecurityKeys;
 import io.quorate.settings.Key;
 import io.quorate.settings.ProcessKeys;
@@ -66,7 +66,10 @@ public final class TlsFileChecks {
             read(mysql, TopologyKeys.MYSQL_TOPOLOGY_SSL_CA_FILE, Pem::certificates);
         }
         if (c.get(BackendKeys.BACKEND_DB).equals("mysql") && c.get(BackendKeys.MYSQL_ORCHESTRATOR_USE_MUTUAL_TLS)) {
-            identity(Severity.ERROR, BackendKeys.MYSQL_ORCHESTRATOR_SSL_CERT_FILE, BackendKeys.MYSQL_ORCHESTRATOR_SSL_PRIVATE_KEY_FILE);
+            identity(
+                    Severity.ERROR,
+                    BackendKeys.MYSQL_ORCHESTRATOR_SSL_CERT_FILE,
+                    BackendKeys.MYSQL_ORCHESTRATOR_SSL_PRIVATE_KEY_FILE);
             if (!c.get(BackendKeys.MYSQL_ORCHESTRATOR_SSL_SKIP_VERIFY)) {
                 read(Severity.ERROR, BackendKeys.MYSQL_ORCHESTRATOR_SSL_CA_FILE, Pem::certificates);
             }

@@ -5,6 +5,7 @@ import io.quorate.metrics.NewEvents;
 import io.quorate.model.Thresholds;
 import io.quorate.readmodel.ClusterView;
 import io.quorate.readmodel.ReadModel;
+import io.quorate.service.port.LocalMember;
 import io.quorate.service.port.Ports;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -84,7 +85,7 @@ public final class JmxAgent implements AutoCloseable {
                     "Node",
                     new NamedBean(new NodeBean(ports.readModel(), operations), NodeMXBean.class, notifications)));
         }
-        if (ports.seat().isPresent()) {
+        if (ports.seat().filter(LocalMember::isRaft).isPresent()) {
             fixed.add(
                     0, register("Raft", new NamedBean(new RaftBean(ports.seat().get(), operations), RaftMXBean.class)));
         }

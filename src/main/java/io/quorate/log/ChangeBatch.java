@@ -1,13 +1,14 @@
 package io.quorate.log;
 
-import java.util.ArrayList;
 import io.quorate.raft.core.log.Bytes;
+import io.quorate.raft.core.log.RequestId;
 import io.quorate.statemachine.Change;
+import io.quorate.statemachine.Transition;
+import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
-import io.quorate.raft.core.log.RequestId;
-import io.quorate.statemachine.Transition;
+
 /** Changes that are written together. Leaves out repeated requests, and refused changes without a request ID. */
 public final class ChangeBatch {
 
@@ -28,7 +29,8 @@ public final class ChangeBatch {
         }
         Transition transition = change.applyTo(state.state());
         if (request.isPresent() || transition.outcome().isDone()) {
-            Object event = request.<Object>map(id -> new Requested(id, change, nowMillis)).orElse(change);
+            Object event = request.<Object>map(id -> new Requested(id, change, nowMillis))
+                    .orElse(change);
             events.add(event);
             state = state.with(event, transition);
         }

@@ -16,13 +16,10 @@ import akka.persistence.typed.javadsl.RetentionCriteria;
 import akka.persistence.typed.javadsl.SignalHandler;
 import io.quorate.raft.core.log.Bytes;
 import io.quorate.raft.core.log.RequestId;
-import io.quorate.raft.core.session.Sessions;
 import io.quorate.statemachine.Change;
 import io.quorate.statemachine.ClusterState;
 import io.quorate.statemachine.Outcome;
-import io.quorate.statemachine.Transition;
 import java.time.InstantSource;
-import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -229,10 +226,12 @@ public final class SingleNodeLog implements ReplicatedLog {
             while (outcomes.size() < MOST_TOGETHER && !waiting.isEmpty()) {
                 Proposal proposal = waiting.remove();
                 int before = batch.events().size();
-outcomes.put(proposal.number(), batch.add(proposal.change(), proposal.request()));
-if (batch.events().size() > before) { bytesSinceSnapshot += proposal.bytes(); }
-}
-List<Object> events = batch.events();
+                outcomes.put(proposal.number(), batch.add(proposal.change(), proposal.request()));
+                if (batch.events().size() > before) {
+                    bytesSinceSnapshot += proposal.bytes();
+                }
+            }
+            List<Object> events = batch.events();
             if (!waiting.isEmpty()) {
                 actor.ifPresent(SingleNodeLog.this::callFor);
             }

@@ -15,7 +15,9 @@ public record ClusterFigures(ClusterView cluster) {
 
     /** Without former primaries and lost replicas, which the view lists as clusters of their own. */
     public static List<ClusterView> clusters(FleetView view) {
-        return view.clusters().stream().filter(cluster -> cluster.leftBehind().isEmpty()).toList();
+        return view.clusters().stream()
+                .filter(cluster -> cluster.leftBehind().isEmpty())
+                .toList();
     }
 
     /** Empty for an unreachable server, whose last reading says nothing about the present. */

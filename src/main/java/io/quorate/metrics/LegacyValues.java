@@ -7,6 +7,7 @@ import io.quorate.model.ProbeFailure;
 import io.quorate.model.RecoveryKind;
 import io.quorate.model.RecoveryRecord;
 import io.quorate.readmodel.FleetView;
+import io.quorate.service.port.LocalMember;
 import io.quorate.service.port.Ports;
 import io.quorate.statemachine.ClusterState;
 import java.time.Duration;
@@ -135,9 +136,12 @@ final class LegacyValues {
         values.put(
                 "raft.is_healthy",
                 number(ports.seat()
+                        .filter(LocalMember::isRaft)
                         .flatMap(seat -> seat.group().status().leader())
                         .isPresent()));
-        values.put("raft.is_leader", number(isLeader && ports.seat().isPresent()));
+        values.put(
+                "raft.is_leader",
+                number(isLeader && ports.seat().filter(LocalMember::isRaft).isPresent()));
     }
 
     private static long number(boolean value) {

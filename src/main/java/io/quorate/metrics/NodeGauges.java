@@ -6,6 +6,7 @@ import io.quorate.log.StoreQuota;
 import io.quorate.log.StoreUsage;
 import io.quorate.readmodel.NodeFacts;
 import io.quorate.readmodel.PublishingFacts;
+import io.quorate.service.port.LocalMember;
 import io.quorate.service.port.Ports;
 import io.quorate.statemachine.ClusterState;
 
@@ -43,7 +44,9 @@ final class NodeGauges {
                     "store.quota.bytes", "Size at which writes are refused.", usage.quotaBytes(), "part", usage.part());
         }
         node.stores().forEach(this::publishing);
-        ports.seat().ifPresent(seat -> raft(seat.group().status(), leadership.isLeader()));
+        ports.seat()
+                .filter(LocalMember::isRaft)
+                .ifPresent(seat -> raft(seat.group().status(), leadership.isLeader()));
     }
 
     private void publishing(PublishingFacts store) {

@@ -102,7 +102,8 @@ public record FleetLookup(Ports ports, int defaultPort) {
     public static RecoveryRecord recovery(ClusterState state, String uid) {
         return state.recoveries()
                 .byUidOrNumber(uid)
-                .orElseThrow(() -> new Rejected(ProblemCode.UNKNOWN_RECOVERY, "no recovery has the number or UID '" + uid + "'"));
+                .orElseThrow(() ->
+                        new Rejected(ProblemCode.UNKNOWN_RECOVERY, "no recovery has the number or UID '" + uid + "'"));
     }
 
     /** The planners' input for the clusters of these servers, as last probed. */

@@ -13,13 +13,13 @@ public final class BackendKeys {
     public static final Key<String> SQLITE3_DATA_FILE = AREA.text("SQLite3DataFile")
             .restart()
             .says("Locates a single node's SQLite database: `NAME.db` gives `NAME-log.db` in the same"
-+ " directory, so that orchestrator's file is untouched. `:memory:` stores nothing, unless"
-+ " an earlier release left `quorate-log.db` in the working directory.");
+                    + " directory, so that orchestrator's file is untouched. `:memory:` stores nothing, unless"
+                    + " an earlier release left `quorate-log.db` in the working directory.");
     public static final Key<Boolean> SKIP_ORCHESTRATOR_DATABASE_UPDATE = AREA.flag(
                     "SkipOrchestratorDatabaseUpdate", false)
             .restart()
             .says("Refuse to start instead of creating the MySQL schema or journal. The lease tables are"
-+ " still added to an existing journal.");
+                    + " still added to an existing journal.");
     public static final Key<Boolean> PANIC_IF_DIFFERENT_DATABASE_DEPLOY = AREA.flag(
                     "PanicIfDifferentDatabaseDeploy", false)
             .restart()
@@ -42,31 +42,26 @@ public final class BackendKeys {
                     "MySQLOrchestratorMaxPoolConnections", 128)
             .restart()
             .says("Maximum number of backend connections; 0 = no limit. `LogMode` `shared` uses one; the"
-+ " other modes use up to four and need three.");
+                    + " other modes use up to four and need three.");
     public static final Key<Integer> MYSQL_ORCHESTRATOR_READ_TIMEOUT_SECONDS = AREA.count(
                     "MySQLOrchestratorReadTimeoutSeconds", 30)
             .restart()
-            .says("How long to wait for an answer from the backend before dropping the connection; 0 = a"
-+ " day.");
+            .says("How long to wait for an answer from the backend before dropping the connection; 0 = a" + " day.");
     public static final Key<Boolean> MYSQL_ORCHESTRATOR_REJECT_READ_ONLY = AREA.flag(
                     "MySQLOrchestratorRejectReadOnly", false)
             .restart()
             .says("Drop the connection to a backend with `read_only` set, even if the account may write"
-+ " there. A failed write always drops it.");
+                    + " there. A failed write always drops it.");
     public static final Key<Boolean> MYSQL_ORCHESTRATOR_USE_MUTUAL_TLS = AREA.flag(
                     "MySQLOrchestratorUseMutualTLS", false)
             .restart()
             .says("Use TLS to the backend, with a client certificate if one is set.");
-    public static final Key<String> MYSQL_ORCHESTRATOR_SSL_PRIVATE_KEY_FILE = AREA.text(
-                    "MySQLOrchestratorSSLPrivateKeyFile")
-            .restart()
-            .says("Client private key for the backend (PEM).");
-    public static final Key<String> MYSQL_ORCHESTRATOR_SSL_CERT_FILE = AREA.text("MySQLOrchestratorSSLCertFile")
-            .restart()
-            .says("Client certificate for the backend (PEM).");
-    public static final Key<String> MYSQL_ORCHESTRATOR_SSL_CA_FILE = AREA.text("MySQLOrchestratorSSLCAFile")
-            .restart()
-            .says("CA certificates that verify the backend (PEM).");
+    public static final Key<String> MYSQL_ORCHESTRATOR_SSL_PRIVATE_KEY_FILE =
+            AREA.text("MySQLOrchestratorSSLPrivateKeyFile").restart().says("Client private key for the backend (PEM).");
+    public static final Key<String> MYSQL_ORCHESTRATOR_SSL_CERT_FILE =
+            AREA.text("MySQLOrchestratorSSLCertFile").restart().says("Client certificate for the backend (PEM).");
+    public static final Key<String> MYSQL_ORCHESTRATOR_SSL_CA_FILE =
+            AREA.text("MySQLOrchestratorSSLCAFile").restart().says("CA certificates that verify the backend (PEM).");
     public static final Key<Boolean> MYSQL_ORCHESTRATOR_SSL_SKIP_VERIFY = AREA.flag(
                     "MySQLOrchestratorSSLSkipVerify", false)
             .restart()
@@ -77,11 +72,17 @@ public final class BackendKeys {
             .from(Origin.PERCONA)
             .restart()
             .says("Largest packet to the backend in bytes, counted as 1 MiB at least; -1 or 0 = the"
-+ " server's limit.");
-    public static final Key<Boolean> BACKEND_ALLOW_UNSAFE_DURABILITY = AREA.flag("BackendAllowUnsafeDurability", false).from(Origin.QUORATE).restart()
- .says("Accept a MySQL backend whose `innodb_flush_log_at_trx_commit` or `sync_binlog` is not 1." + " A crash of its host can then lose acknowledged changes.");
-    public static final Key<Integer> BACKEND_LEASE_MILLIS = AREA.count("BackendLeaseMillis", 2500).between(1000, 60_000).from(Origin.QUORATE).restart()
- .says("On a shared backend, how long the leader may be silent before another node takes over.");
+                    + " server's limit.");
+    public static final Key<Boolean> BACKEND_ALLOW_UNSAFE_DURABILITY = AREA.flag("BackendAllowUnsafeDurability", false)
+            .from(Origin.QUORATE)
+            .restart()
+            .says("Accept a MySQL backend whose `innodb_flush_log_at_trx_commit` or `sync_binlog` is not 1."
+                    + " A crash of its host can then lose acknowledged changes.");
+    public static final Key<Integer> BACKEND_LEASE_MILLIS = AREA.count("BackendLeaseMillis", 2500)
+            .between(1000, 60_000)
+            .from(Origin.QUORATE)
+            .restart()
+            .says("On a shared backend, how long the leader may be silent before another node takes over.");
     public static final Key<Integer> MYSQL_CONNECT_TIMEOUT_SECONDS = AREA.count("MySQLConnectTimeoutSeconds", 2)
             .restart()
             .atLeast(1)

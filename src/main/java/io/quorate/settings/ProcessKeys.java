@@ -24,8 +24,7 @@ public final class ProcessKeys {
     public static final Key<String> STATUS_ENDPOINT = AREA.text("StatusEndpoint", "/api/status")
             .restart()
             .says("Additional path of the status check; `URLPrefix` is not added. `/api/status` stays" + " available.");
-    public static final Key<String> WEB_MESSAGE =
-            AREA.text("WebMessage").says("Banner text for the web UI.");
+    public static final Key<String> WEB_MESSAGE = AREA.text("WebMessage").says("Banner text for the web UI.");
     public static final Key<String> REMOVE_TEXT_FROM_HOSTNAME_DISPLAY = AREA.text("RemoveTextFromHostnameDisplay")
             .says("Text that the web UI omits from host names, such as a common domain.");
     public static final Key<List<String>> PROBLEM_IGNORE_HOSTNAME_FILTERS =

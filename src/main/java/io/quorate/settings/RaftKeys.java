@@ -14,14 +14,14 @@ public final class RaftKeys {
             .from(Origin.QUORATE)
             .restart()
             .says("Where state changes are logged: `raft` (replicated), `single` (this node only) or"
-+ " `shared` (one MySQL backend for all nodes). `auto` = `raft` with `RaftEnabled`; `shared`"
-+ " with a MySQL backend and the default `FailureAgreement` and `ProbeAssignment`; otherwise"
-+ " `single`.");
+                    + " `shared` (one MySQL backend for all nodes). `auto` = `raft` with `RaftEnabled`; `shared`"
+                    + " with a MySQL backend and the default `FailureAgreement` and `ProbeAssignment`; otherwise"
+                    + " `single`.");
     public static final Key<String> NODE_ID = AREA.text("NodeId")
             .from(Origin.QUORATE)
             .restart()
             .says("Permanent ID of this node in the Raft cluster; empty = `RaftAdvertise` with its port. On"
-+ " a shared backend, the node's name; empty = the host name.");
+                    + " a shared backend, the node's name; empty = the host name.");
     public static final Key<String> RAFT_BIND =
             AREA.text("RaftBind", "127.0.0.1:10008").restart().says("Listen address for Raft traffic, `host[:port]`.");
     public static final Key<String> RAFT_ADVERTISE =
@@ -40,7 +40,7 @@ public final class RaftKeys {
     public static final Key<String> HTTP_ADVERTISE = AREA.text("HTTPAdvertise")
             .restart()
             .says("API address that other nodes connect to, `scheme://host:port`; empty = derived from"
-+ " `ListenAddress` and `RaftAdvertise` or, on a shared backend, the host name.");
+                    + " `ListenAddress` and `RaftAdvertise` or, on a shared backend, the host name.");
     public static final Key<Integer> RAFT_ELECTION_TIMEOUT_MILLIS = AREA.count("RaftElectionTimeoutMillis", 1000)
             .between(100, 60_000)
             .from(Origin.QUORATE)

@@ -1,14 +1,15 @@
 package io.quorate.bench;
 
 import io.quorate.cluster.ClusterNode;
-import java.time.Duration;
-import java.io.IOException;
 import io.quorate.cluster.LoopbackNetwork;
 import io.quorate.cluster.NodeGroup;
 import io.quorate.cluster.NodeOptions;
-import java.util.Random;
-import io.quorate.sandbox.SandboxServer;
 import io.quorate.cluster.SharedNodes;
+import io.quorate.sandbox.SandboxServer;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.Random;
+
 /** Three nodes on one MySQL backend: from SIGKILL of the leader until another leads. Argument: number of runs (20). */
 public final class SharedTakeoverBench {
 
@@ -18,7 +19,8 @@ public final class SharedTakeoverBench {
         double[] millis = new double[args.length > 0 ? Integer.parseInt(args[0]) : 20];
         Random phase = new Random(1);
         Report.begin("Leadership, 3 nodes on one MySQL 8.0 backend, default lease");
-        try (SandboxServer backend = SharedNodes.durableServer(); NodeGroup group = SharedNodes.on(backend, new LoopbackNetwork(3), NodeOptions.classes())) {
+        try (SandboxServer backend = SharedNodes.durableServer();
+                NodeGroup group = SharedNodes.on(backend, new LoopbackNetwork(3), NodeOptions.classes())) {
             for (int i = 0; i < millis.length; i++) {
                 SharedNodes.start(group);
                 // A node becomes ready at a renewal; the kill should fall anywhere between two.
@@ -31,7 +33,8 @@ public final class SharedTakeoverBench {
                 Report.line("kill %2d  leader %6.0f ms", i + 1, millis[i]);
             }
         }
-        Report.line("leader killed -> another answers leader-check with 200: %s ms", new Series(millis).summary("%.0f"));
+        Report.line(
+                "leader killed -> another answers leader-check with 200: %s ms", new Series(millis).summary("%.0f"));
         Report.line("load average after: %s", Machine.load());
     }
 }

@@ -1,26 +1,28 @@
 package io.quorate.cluster;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import java.util.ArrayList;
-import io.quorate.sandbox.ClientAddress;
-import java.util.function.Consumer;
-import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
-import java.nio.file.Files;
-import java.io.IOException;
-import java.util.stream.IntStream;
+
 import com.fasterxml.jackson.databind.JsonNode;
-import java.util.List;
 import com.fasterxml.jackson.databind.ObjectMapper;
-import java.util.Optional;
-import java.nio.file.Path;
+import io.quorate.sandbox.ClientAddress;
 import io.quorate.sandbox.SandboxServer;
 import io.quorate.sandbox.SandboxTopology;
 import io.quorate.sandbox.ServerDistribution;
-import org.junit.jupiter.api.Tag;
-import org.junit.jupiter.api.io.TempDir;
-import org.junit.jupiter.api.Test;
 import io.quorate.sandbox.TestServers;
+import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Consumer;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
+import org.junit.jupiter.api.io.TempDir;
+
 /** Node processes on one MySQL backend, configured as for orchestrator. */
 class SharedBackendIT {
 
@@ -32,28 +34,47 @@ class SharedBackendIT {
         Path begun = folder.resolve("begun");
         Path open = folder.resolve("open");
         String gate = "touch " + begun + "; for i in $(seq 300); do [ -e " + open + " ] && exit 0; sleep 0.1; done";
-        NodeOptions options = NodeOptions.classes().with("MySQLHostnameResolveMethod", "\"none\"")
-                .with("MySQLTopologyBindAddress", NodeFile.text(ClientAddress.ofNodes())).with("PreFailoverProcesses", NodeFile.list(List.of(gate)));
+        NodeOptions options = NodeOptions.classes()
+                .with("MySQLHostnameResolveMethod", "\"none\"")
+                .with("MySQLTopologyBindAddress", NodeFile.text(ClientAddress.ofNodes()))
+                .with("PreFailoverProcesses", NodeFile.list(List.of(gate)));
         try (SandboxServer backend = SharedNodes.durableServer();
-                SandboxTopology topology = TestServers.topology(ServerDistribution.MYSQL_8_0).replicas(1).start();
+                SandboxTopology topology = TestServers.topology(ServerDistribution.MYSQL_8_0)
+                        .replicas(1)
+                        .start();
                 NodeGroup group = SharedNodes.on(backend, new LoopbackNetwork(2), options)) {
             SharedNodes.start(group);
             SandboxServer replica = topology.replicas().get(0);
             try (LeaderWatch watch = new LeaderWatch(group)) {
                 changeLeaders(group);
                 List<String> discover = new ArrayList<>(options.program());
-                discover.addAll(List.of("-config", group.aFollower().file().path().toString(), "-c", "discover", "-i", topology.primary().key().toString()));
+                discover.addAll(List.of(
+                        "-config",
+                        group.aFollower().file().path().toString(),
+                        "-c",
+                        "discover",
+                        "-i",
+                        topology.primary().key().toString()));
                 Commands.run(discover.toArray(String[]::new));
-                group.await("both nodes see both servers", () -> group.nodes().stream().allMatch(node -> read(node, "v2/fleet").findValues("isReplicating").stream().anyMatch(JsonNode::asBoolean)));
+                group.await(
+                        "both nodes see both servers",
+                        () -> group.nodes().stream()
+                                .allMatch(node -> read(node, "v2/fleet").findValues("isReplicating").stream()
+                                        .anyMatch(JsonNode::asBoolean)));
                 topology.primary().kill();
                 group.await("the recovery begins", () -> Files.exists(begun));
                 ClusterNode old = group.leader();
                 old.kill();
                 Files.createFile(open);
                 ClusterNode next = group.leader();
-                group.await("the recovery succeeds", () -> read(next, "audit-recovery").findValues("IsSuccessful").stream().anyMatch(JsonNode::asBoolean));
+                group.await(
+                        "the recovery succeeds",
+                        () -> read(next, "audit-recovery").findValues("IsSuccessful").stream()
+                                .anyMatch(JsonNode::asBoolean));
                 assertThat(replica.queryOne("SELECT @@read_only")).contains("0");
-                assertThat(read(next, "audit-recovery")).hasSize(1);
+                // As with Raft, the interrupted record is closed and a new one finishes the work.
+                assertThat(read(next, "audit-recovery").findValuesAsText("IsSuccessful"))
+                        .containsExactly("true", "false");
                 watch.assertNeverTwo();
             }
         }
@@ -68,17 +89,21 @@ class SharedBackendIT {
         JsonNode health = read(follower, "health").path("Details");
         assertThat(health.path("IsActiveNode").asBoolean(true)).isFalse();
         assertThat(health.path("AvailableNodes")).hasSize(2);
-        assertThat(health.at("/ActiveNode/Token")).isEqualTo(read(group.leader(), "health").at("/Details/Token"));
+        assertThat(health.at("/ActiveNode/Token"))
+                .isEqualTo(read(group.leader(), "health").at("/Details/Token"));
         assertThat(read(follower, "raft-state").path("Code").asText()).isEqualTo("ERROR");
     }
 
     @Test
     @Tag("long")
     void staysLinearizableWhileLeadersArePausedKilledAndStopped() throws IOException {
-        try (SandboxServer backend = SharedNodes.durableServer(); NodeGroup group = SharedNodes.on(backend, new LoopbackNetwork(3), NodeOptions.classes())) {
+        try (SandboxServer backend = SharedNodes.durableServer();
+                NodeGroup group = SharedNodes.on(backend, new LoopbackNetwork(3), NodeOptions.classes())) {
             SharedNodes.start(group);
-            try (LeaderWatch watch = new LeaderWatch(group); RecordingClients clients = new RecordingClients(group, "shared-backend")) {
-                for (Consumer<ClusterNode> fault : List.<Consumer<ClusterNode>>of(ClusterNode::pause, ClusterNode::pause, ClusterNode::kill, ClusterNode::terminate)) {
+            try (LeaderWatch watch = new LeaderWatch(group);
+                    RecordingClients clients = new RecordingClients(group, "shared-backend")) {
+                for (Consumer<ClusterNode> fault : List.<Consumer<ClusterNode>>of(
+                        ClusterNode::pause, ClusterNode::pause, ClusterNode::kill, ClusterNode::terminate)) {
                     clients.awaitAcknowledged(60);
                     ClusterNode old = group.leader();
                     fault.accept(old);
@@ -96,15 +121,35 @@ class SharedBackendIT {
 
     /** Run by bin/test-upgrade. */
     @Test
+    @Tag("long")
     @EnabledIfSystemProperty(named = "quorate.previous", matches = ".+")
     void upgradesAReleasedNodeWithItsConfigurationAndData() throws IOException {
         Path target = Path.of(System.getProperty("quorate.previous"), "target");
-        try (SandboxServer backend = SharedNodes.durableServer(); NodeGroup group = SharedNodes.on(backend, new LoopbackNetwork(1), NodeOptions.classes())) {
+        try (SandboxServer backend = SharedNodes.durableServer();
+                NodeGroup group = SharedNodes.on(backend, new LoopbackNetwork(1), NodeOptions.classes())) {
             ClusterNode node = group.node(0);
             Path file = node.file().path();
-            backend.execute("CREATE DATABASE " + new ObjectMapper().readTree(file.toFile()).path("MySQLOrchestratorDatabase").asText());
-            ClusterNode released = new ClusterNode(0, folder, folder, Optional.empty(), List.of(NodeOptions.java().get(0), "-XX:TieredStopAtLevel=1", "-cp",
-                    target.resolve("quorate.jar") + ":" + target.resolve("lib/*"), "io.quorate.app.Main", "server", "--config", file.toString()), node.http(), "");
+            backend.execute("CREATE DATABASE "
+                    + new ObjectMapper()
+                            .readTree(file.toFile())
+                            .path("MySQLOrchestratorDatabase")
+                            .asText());
+            ClusterNode released = new ClusterNode(
+                    0,
+                    folder,
+                    folder,
+                    Optional.empty(),
+                    List.of(
+                            NodeOptions.java().get(0),
+                            "-XX:TieredStopAtLevel=1",
+                            "-cp",
+                            target.resolve("quorate.jar") + ":" + target.resolve("lib/*"),
+                            "io.quorate.app.Main",
+                            "server",
+                            "--config",
+                            file.toString()),
+                    node.http(),
+                    "");
             Keys keys = new Keys(group);
             released.start();
             try {
@@ -114,14 +159,18 @@ class SharedBackendIT {
                 released.end();
             }
             SharedNodes.start(group);
-            IntStream.range(0, 1100).forEach(i -> assertThat(keys.read(node, "k" + i)).isEqualTo("v" + i));
-            assertThat(read(node, "check-global-recoveries").path("Details").asText()).isEqualTo("disabled");
+            IntStream.range(0, 1100)
+                    .forEach(i -> assertThat(keys.read(node, "k" + i)).isEqualTo("v" + i));
+            assertThat(read(node, "check-global-recoveries").path("Details").asText())
+                    .isEqualTo("disabled");
         }
     }
 
     private static JsonNode read(ClusterNode node, String path) {
         try {
-            return new ObjectMapper().readTree(node.get("/api/" + path).map(PlainHttp.Answer::body).orElse("{}"));
+            return new ObjectMapper()
+                    .readTree(
+                            node.get("/api/" + path).map(PlainHttp.Answer::body).orElse("{}"));
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }

@@ -1,16 +1,18 @@
 package io.quorate.cluster;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import java.io.IOException;
-import java.util.LinkedHashMap;
-import java.util.Map;
+
 import com.fasterxml.jackson.databind.ObjectMapper;
-import java.nio.file.Path;
+import io.quorate.log.shared.SharedLogs;
 import io.quorate.sandbox.SandboxServer;
 import io.quorate.sandbox.ServerDistribution;
 import io.quorate.sandbox.ServerSpec;
-import io.quorate.log.shared.SharedLogs;
 import io.quorate.sandbox.TestServers;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.LinkedHashMap;
+import java.util.Map;
+
 /** Node processes that start from the sample configuration for a shared backend. */
 public final class SharedNodes {
 
@@ -21,7 +23,9 @@ public final class SharedNodes {
         String schema = SharedLogs.newSchemaName();
         SharedLogs.grant(backend::execute, schema);
         Map<String, String> settings = new LinkedHashMap<>();
-        new ObjectMapper().readTree(Path.of("conf/quorate-shared.conf.json").toFile()).properties()
+        new ObjectMapper()
+                .readTree(Path.of("conf/quorate-shared.conf.json").toFile())
+                .properties()
                 .forEach(field -> settings.put(field.getKey(), field.getValue().toString()));
         settings.put("MySQLOrchestratorPort", Integer.toString(backend.port()));
         settings.put("MySQLOrchestratorDatabase", NodeFile.text(schema));
@@ -30,22 +34,31 @@ public final class SharedNodes {
         settings.putAll(options.settings());
         NodeGroup group = NodeGroup.of(network, options);
         for (ClusterNode node : group.nodes()) {
-            new NodeFile(node.file().path(), settings).set("ListenAddress", NodeFile.text(node.http().getHostString() + ":" + node.http().getPort()));
+            new NodeFile(node.file().path(), settings)
+                    .set(
+                            "ListenAddress",
+                            NodeFile.text(node.http().getHostString() + ":"
+                                    + node.http().getPort()));
         }
         return group;
     }
 
     public static SandboxServer durableServer() {
-        return TestServers.sandbox(ServerDistribution.MYSQL_8_0).start(ServerSpec.of(ServerDistribution.MYSQL_8_0)
-                .with("innodb-flush-log-at-trx-commit=1", "sync-binlog=1", "innodb-flush-method=fsync"));
+        return TestServers.sandbox(ServerDistribution.MYSQL_8_0)
+                .start(ServerSpec.of(ServerDistribution.MYSQL_8_0)
+                        .with("innodb-flush-log-at-trx-commit=1", "sync-binlog=1", "innodb-flush-method=fsync"));
     }
 
     /** Starts the nodes that do not run, and waits until all reach the leader. */
     public static void start(NodeGroup group) {
         group.nodes().stream().filter(node -> !node.isRunning()).forEach(ClusterNode::start);
-        group.await("all nodes reach the leader", () -> group.nodes().stream().allMatch(node -> {
-            assertThat(node.isRunning()).as(node::said).isTrue();
-            return node.get("/api/routed-leader-check").filter(PlainHttp.Answer::isOk).isPresent();
-        }));
+        group.await(
+                "all nodes reach the leader",
+                () -> group.nodes().stream().allMatch(node -> {
+                    assertThat(node.isRunning()).as(node::said).isTrue();
+                    return node.get("/api/routed-leader-check")
+                            .filter(PlainHttp.Answer::isOk)
+                            .isPresent();
+                }));
     }
 }

@@ -60,7 +60,12 @@ class NormalizationTest {
 
     @Test
     void theModeOfTheLogFollowsRaftEnabled() {
-        assertThat(files.good("{}").get(RaftKeys.LOG_MODE)).isEqualTo("shared");assertThat(files.good("{\"BackendDB\": \"sqlite\", \"SQLite3DataFile\": \"x\"}").get(RaftKeys.LOG_MODE)).isEqualTo("single");assertThat(files.good("{\"FailureAgreement\": \"quorum\"}").get(RaftKeys.LOG_MODE)).isEqualTo("single");
+        assertThat(files.good("{}").get(RaftKeys.LOG_MODE)).isEqualTo("shared");
+        assertThat(files.good("{\"BackendDB\": \"sqlite\", \"SQLite3DataFile\": \"x\"}")
+                        .get(RaftKeys.LOG_MODE))
+                .isEqualTo("single");
+        assertThat(files.good("{\"FailureAgreement\": \"quorum\"}").get(RaftKeys.LOG_MODE))
+                .isEqualTo("single");
         assertThat(files.good("{\"RaftEnabled\": true, \"RaftDataDir\": \"/d\"}")
                         .get(RaftKeys.LOG_MODE))
                 .isEqualTo("raft");

@@ -1,17 +1,17 @@
 package io.quorate.log;
 
-import io.quorate.raft.actor.AkkaSettings;
+import akka.actor.typed.ActorSystem;
 import akka.actor.typed.javadsl.Behaviors;
 import com.typesafe.config.Config;
 import com.typesafe.config.ConfigFactory;
-import io.quorate.sandbox.FreePort;
-import java.util.List;
-import java.util.Map;
-import java.nio.file.Path;
+import io.quorate.raft.actor.AkkaSettings;
 import io.quorate.raft.actor.RaftNode;
 import io.quorate.raft.actor.RaftNodeSettings;
+import io.quorate.sandbox.FreePort;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
 import org.junit.jupiter.api.io.TempDir;
-import akka.actor.typed.ActorSystem;
 
 class RaftLogContractTest extends ReplicatedLogContract {
 
@@ -25,11 +25,20 @@ class RaftLogContractTest extends ReplicatedLogContract {
     @Override
     protected ReplicatedLog start() {
         RaftNodeSettings settings = RaftNodeSettings.at("127.0.0.1", port, List.of("127.0.0.1:" + port));
-log = new RaftLog(settings); Config own = AkkaSettings.of(settings);
- String file = folder.resolve("log.db").toString();
-        Config config = ConfigFactory.parseMap(Map.of("quorate.journal.store.sqlite.file", file, "quorate.snapshot-store.store.sqlite.file", file))
-                .withFallback(own).withFallback(ConfigFactory.load());
-        system = ActorSystem.create(Behaviors.setup(context -> { context.spawn(log.behavior(), RaftNode.NAME); return Behaviors.empty(); }), AkkaSettings.SYSTEM, config);
+        log = new RaftLog(settings);
+        Config own = AkkaSettings.of(settings);
+        String file = folder.resolve("log.db").toString();
+        Config config = ConfigFactory.parseMap(Map.of(
+                        "quorate.journal.store.sqlite.file", file, "quorate.snapshot-store.store.sqlite.file", file))
+                .withFallback(own)
+                .withFallback(ConfigFactory.load());
+        system = ActorSystem.create(
+                Behaviors.setup(context -> {
+                    context.spawn(log.behavior(), RaftNode.NAME);
+                    return Behaviors.empty();
+                }),
+                AkkaSettings.SYSTEM,
+                config);
         join(log.ready());
         return log;
     }

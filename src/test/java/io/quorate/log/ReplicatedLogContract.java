@@ -1,26 +1,27 @@
 package io.quorate.log;
 
-import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.assertThat;
-import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.BeforeEach;
-import java.util.concurrent.Callable;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.awaitility.Awaitility.await;
+
+import io.quorate.raft.actor.RaftNode;
 import io.quorate.statemachine.Change;
 import io.quorate.statemachine.ClusterState;
-import java.util.concurrent.CompletionStage;
-import java.util.concurrent.CopyOnWriteArrayList;
-import java.time.Duration;
-import java.util.stream.IntStream;
 import io.quorate.statemachine.KeyValueChange;
-import java.util.List;
-import java.util.Map;
 import io.quorate.statemachine.NoteChange;
 import io.quorate.statemachine.Outcome;
-import io.quorate.raft.actor.RaftNode;
-import org.junit.jupiter.api.Test;
-import java.util.concurrent.TimeUnit;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
 import java.util.TreeMap;
-import static org.awaitility.Awaitility.await;
+import java.util.concurrent.Callable;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.TimeUnit;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
 
 /** What every {@link ReplicatedLog} promises. */
 public abstract class ReplicatedLogContract {
@@ -40,11 +41,16 @@ public abstract class ReplicatedLogContract {
     }
 
     public static <T> T join(CompletionStage<T> stage) {
-        return stage.toCompletableFuture().copy().orTimeout(60, TimeUnit.SECONDS).join();
+        return stage.toCompletableFuture()
+                .copy()
+                .orTimeout(60, TimeUnit.SECONDS)
+                .join();
     }
 
     public static void until(Callable<Boolean> condition) {
-        await().atMost(Duration.ofSeconds(90)).pollInterval(Duration.ofMillis(20)).until(condition);
+        await().atMost(Duration.ofSeconds(90))
+                .pollInterval(Duration.ofMillis(20))
+                .until(condition);
     }
 
     @BeforeEach
@@ -65,7 +71,10 @@ public abstract class ReplicatedLogContract {
         log.onApplied(state -> revisions.add(state.keyValues().revision()));
         for (int round = 0; round < 11; round++) {
             String key = "k" + round;
-            IntStream.range(0, 200).mapToObj(i -> log.propose(put(key, "é😀" + i))).toList().forEach(ReplicatedLogContract::join);
+            IntStream.range(0, 200)
+                    .mapToObj(i -> log.propose(put(key, "é😀" + i)))
+                    .toList()
+                    .forEach(ReplicatedLogContract::join);
             assertThat(log.state().keyValues().get(key)).contains("é😀199");
         }
         until(() -> revisions.contains(2200L));
@@ -91,9 +100,12 @@ public abstract class ReplicatedLogContract {
 
     @Test
     void tellsRefusedRejectedAndUnavailableApart() {
-        log.onApplied(state -> { throw new IllegalStateException("a faulty listener"); });
+        log.onApplied(state -> {
+            throw new IllegalStateException("a faulty listener");
+        });
         assertThat(join(log.propose(new NoteChange.EndMaintenance(7))).isDone()).isFalse();
-        assertThatThrownBy(() -> join(log.propose(put("k", "x".repeat(RaftNode.MAX_COMMAND_BYTES))))).hasCauseInstanceOf(ChangeRejected.class);
+        assertThatThrownBy(() -> join(log.propose(put("k", "x".repeat(RaftNode.MAX_COMMAND_BYTES)))))
+                .hasCauseInstanceOf(ChangeRejected.class);
         assertThat(join(log.propose(put("k", "1"))).isDone()).isTrue();
         assertThat(log.state().keyValues().revision()).isEqualTo(1);
         stop();

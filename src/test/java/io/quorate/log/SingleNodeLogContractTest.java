@@ -1,32 +1,43 @@
 package io.quorate.log;
 
-import io.quorate.raft.actor.AkkaSettings;
+import akka.actor.typed.ActorSystem;
 import akka.actor.typed.javadsl.Behaviors;
 import com.typesafe.config.Config;
 import com.typesafe.config.ConfigFactory;
+import io.quorate.raft.actor.AkkaSettings;
+import java.nio.file.Path;
 import java.time.InstantSource;
 import java.util.Map;
-import java.nio.file.Path;
 import org.junit.jupiter.api.io.TempDir;
-import akka.actor.typed.ActorSystem;
 
 class SingleNodeLogContractTest extends ReplicatedLogContract {
 
     @TempDir
     private Path folder;
 
-    
     private SingleNodeLog log;
     private ActorSystem<Void> system;
 
     @Override
     protected ReplicatedLog start() {
         log = new SingleNodeLog("n1", InstantSource.system());
-Config own = ConfigFactory.parseMap(Map.of("akka.persistence.journal.plugin", "quorate.journal", "akka.persistence.snapshot-store.plugin", "quorate.snapshot-store"));
- String file = folder.resolve("log.db").toString();
-        Config config = ConfigFactory.parseMap(Map.of("quorate.journal.store.sqlite.file", file, "quorate.snapshot-store.store.sqlite.file", file))
-                .withFallback(own).withFallback(ConfigFactory.load());
-        system = ActorSystem.create(Behaviors.setup(context -> { log.attach(context.spawn(log.behavior(), "log")); return Behaviors.empty(); }), AkkaSettings.SYSTEM, config);
+        Config own = ConfigFactory.parseMap(Map.of(
+                "akka.persistence.journal.plugin",
+                "quorate.journal",
+                "akka.persistence.snapshot-store.plugin",
+                "quorate.snapshot-store"));
+        String file = folder.resolve("log.db").toString();
+        Config config = ConfigFactory.parseMap(Map.of(
+                        "quorate.journal.store.sqlite.file", file, "quorate.snapshot-store.store.sqlite.file", file))
+                .withFallback(own)
+                .withFallback(ConfigFactory.load());
+        system = ActorSystem.create(
+                Behaviors.setup(context -> {
+                    log.attach(context.spawn(log.behavior(), "log"));
+                    return Behaviors.empty();
+                }),
+                AkkaSettings.SYSTEM,
+                config);
         join(log.ready());
         return log;
     }

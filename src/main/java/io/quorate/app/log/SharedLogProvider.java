@@ -1,42 +1,42 @@
 package io.quorate.app.log;
 
+import akka.Done;
+import akka.actor.CoordinatedShutdown;
 import akka.actor.typed.javadsl.ActorContext;
-import io.quorate.statemachine.AuditChange;
+import com.typesafe.config.Config;
+import io.quorate.app.process.ErrorText;
+import io.quorate.app.process.NodeIdentity;
+import io.quorate.config.Configuration;
+import io.quorate.config.mapping.ToHttp;
+import io.quorate.http.server.Certificates;
+import io.quorate.journal.shared.NodeTable;
+import io.quorate.journal.store.StoreSettings;
+import io.quorate.log.ReplicatedLog;
+import io.quorate.log.StoreQuota;
+import io.quorate.log.shared.SharedLog;
+import io.quorate.publishing.external.PublicationReset;
+import io.quorate.readmodel.NodeFacts;
+import io.quorate.service.port.LocalMember;
 import io.quorate.settings.BackendKeys;
+import io.quorate.settings.HttpSecurityKeys;
+import io.quorate.settings.ProcessKeys;
+import io.quorate.settings.PublishingKeys;
+import io.quorate.settings.RaftKeys;
+import io.quorate.statemachine.AuditChange;
 import io.quorate.statemachine.Change;
+import io.quorate.statemachine.Formats;
+import java.time.InstantSource;
+import java.util.List;
+import java.util.Optional;
+import java.util.Queue;
+import java.util.Set;
+import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentLinkedQueue;
-import com.typesafe.config.Config;
-import io.quorate.config.Configuration;
-import akka.actor.CoordinatedShutdown;
-import akka.Done;
-import io.quorate.app.process.ErrorText;
-import io.quorate.statemachine.Formats;
-import io.quorate.settings.HttpSecurityKeys;
-import java.time.InstantSource;
-import java.util.List;
-import io.quorate.service.port.LocalMember;
+import java.util.concurrent.TimeUnit;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
-import io.quorate.readmodel.NodeFacts;
-import io.quorate.app.process.NodeIdentity;
-import io.quorate.journal.shared.NodeTable;
-import java.util.Optional;
-import io.quorate.settings.ProcessKeys;
-import io.quorate.publishing.external.PublicationReset;
-import io.quorate.settings.PublishingKeys;
-import java.util.Queue;
-import io.quorate.settings.RaftKeys;
-import io.quorate.log.ReplicatedLog;
-import java.util.Set;
-import io.quorate.log.shared.SharedLog;
-import io.quorate.log.StoreQuota;
-import io.quorate.journal.store.StoreSettings;
-import java.util.concurrent.TimeUnit;
-import io.quorate.config.mapping.ToHttp;
-import java.util.UUID;
-import io.quorate.http.server.Certificates;
 
 /** The log of a node that shares a MySQL backend with others, or could. */
 public final class SharedLogProvider implements LogProvider {
@@ -57,10 +57,19 @@ public final class SharedLogProvider implements LogProvider {
         this.configuration = configuration;
         this.clock = clock;
         this.name = configuration.optionalText(RaftKeys.NODE_ID).orElse(facts.hostname());
-        this.log = new SharedLog(StoreSettings.from(akka.getConfig("quorate.journal.store")).mysql(),
-                new NodeTable.Identity(facts.token(), name, configuration.optionalText(RaftKeys.HTTP_ADVERTISE).orElseGet(() -> listenUri(configuration)), facts.version(), Formats.CURRENT),
-                configuration.duration(BackendKeys.BACKEND_LEASE_MILLIS), StoreQuota.configured(configuration.get(RaftKeys.STORE_QUOTA_MEGABYTES)), clock);
-        this.member = new LocalMember(log.group(), "", name, 0, ToHttp.encryption(configuration).map(Certificates::forOtherNodes));
+        this.log = new SharedLog(
+                StoreSettings.from(akka.getConfig("quorate.journal.store")).mysql(),
+                new NodeTable.Identity(
+                        facts.token(),
+                        name,
+                        configuration.optionalText(RaftKeys.HTTP_ADVERTISE).orElseGet(() -> listenUri(configuration)),
+                        facts.version(),
+                        Formats.CURRENT),
+                configuration.duration(BackendKeys.BACKEND_LEASE_MILLIS),
+                StoreQuota.configured(configuration.get(RaftKeys.STORE_QUOTA_MEGABYTES)),
+                clock);
+        this.member = new LocalMember(
+                log.group(), "", name, 0, ToHttp.encryption(configuration).map(Certificates::forOtherNodes));
     }
 
     /** Empty if the configuration names no TCP port. */
@@ -69,13 +78,21 @@ public final class SharedLogProvider implements LogProvider {
             return "";
         }
         String host = c.get(ProcessKeys.LISTEN_ADDRESS).replaceFirst(":\\d*$", "");
-        return (c.get(HttpSecurityKeys.USE_SSL) ? "https://" : "http://") + (Set.of("", "0.0.0.0", "[::]").contains(host) ? NodeIdentity.hostname() : host) + ":" + ToHttp.port(c);
+        return (c.get(HttpSecurityKeys.USE_SSL) ? "https://" : "http://")
+                + (Set.of("", "0.0.0.0", "[::]").contains(host) ? NodeIdentity.hostname() : host) + ":"
+                + ToHttp.port(c);
     }
 
     @Override
     public void open(ActorContext<?> guardian) {
-        CoordinatedShutdown.get(guardian.getSystem()).addTask(CoordinatedShutdown.PhaseBeforeActorSystemTerminate(), "shared-log",
-                () -> log.stop().handle((ended, failure) -> Done.getInstance()).toCompletableFuture().completeOnTimeout(Done.getInstance(), SIGN_OFF_SECONDS, TimeUnit.SECONDS));
+        CoordinatedShutdown.get(guardian.getSystem())
+                .addTask(
+                        CoordinatedShutdown.PhaseBeforeActorSystemTerminate(),
+                        "shared-log",
+                        () -> log.stop()
+                                .handle((ended, failure) -> Done.getInstance())
+                                .toCompletableFuture()
+                                .completeOnTimeout(Done.getInstance(), SIGN_OFF_SECONDS, TimeUnit.SECONDS));
         log.ended().whenComplete((ended, failure) -> {
             if (failure != null) {
                 failed.complete(ErrorText.of(failure));
@@ -86,11 +103,16 @@ public final class SharedLogProvider implements LogProvider {
     }
 
     private void onRewind(SharedLog.Rewind rewind) {
-        String message = "The backend lost changes: this node had applied entry " + rewind.appliedIndex() + ", and now follows a different log that ends at entry "
-                + rewind.backendIndex() + ". Check recent recoveries, fences, downtimes and the global recovery switch.";
+        String message = "The backend lost changes: this node had applied entry " + rewind.appliedIndex()
+                + ", and now follows a different log that ends at entry " + rewind.backendIndex()
+                + ". Check recent recoveries, fences, downtimes and the global recovery switch.";
         LOG.error(message);
-        Queue<Change> changes = new ConcurrentLinkedQueue<>(PublicationReset.of(configuration.get(PublishingKeys.KV_CLUSTER_MASTER_PREFIX), rewind.lostState().keyValues(), log.state().keyValues()));
-        changes.add(new AuditChange.RecordAudits(List.of(new AuditChange.Entry(clock.instant(), "backend-rewound", Optional.empty(), name, message))));
+        Queue<Change> changes = new ConcurrentLinkedQueue<>(PublicationReset.of(
+                configuration.get(PublishingKeys.KV_CLUSTER_MASTER_PREFIX),
+                rewind.lostState().keyValues(),
+                log.state().keyValues()));
+        changes.add(new AuditChange.RecordAudits(
+                List.of(new AuditChange.Entry(clock.instant(), "backend-rewound", Optional.empty(), name, message))));
         proposeInOrder(changes, UUID.randomUUID().toString());
     }
 
@@ -104,7 +126,8 @@ public final class SharedLogProvider implements LogProvider {
             if (failure == null) {
                 changes.remove();
             }
-            CompletableFuture.delayedExecutor(failure == null ? 0 : 1, TimeUnit.SECONDS).execute(() -> proposeInOrder(changes, id));
+            CompletableFuture.delayedExecutor(failure == null ? 0 : 1, TimeUnit.SECONDS)
+                    .execute(() -> proposeInOrder(changes, id));
         });
     }
 

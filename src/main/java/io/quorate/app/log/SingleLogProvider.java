@@ -1,11 +1,9 @@
 package io.quorate.app.log;
 
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
-import io.quorate.config.mapping.ToJournal;
 import akka.actor.typed.javadsl.ActorContext;
 import io.quorate.app.process.NodeIdentity;
 import io.quorate.config.Configuration;
+import io.quorate.config.mapping.ToJournal;
 import io.quorate.log.ReplicatedLog;
 import io.quorate.log.SingleNodeLog;
 import io.quorate.log.StoreQuota;
@@ -15,6 +13,8 @@ import java.time.InstantSource;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /** The log of a node that is alone. */
 public final class SingleLogProvider implements LogProvider {
@@ -24,7 +24,10 @@ public final class SingleLogProvider implements LogProvider {
     private final SingleNodeLog log;
 
     public SingleLogProvider(Configuration configuration, InstantSource clock) {
-ToJournal.fileInsteadOfMemory(configuration).ifPresent(file -> LOG.warn("SQLite3DataFile is :memory:, but {} exists and is used; delete the file to run in memory", file));
+        ToJournal.fileInsteadOfMemory(configuration)
+                .ifPresent(file -> LOG.warn(
+                        "SQLite3DataFile is :memory:, but {} exists and is used; delete the file to run in memory",
+                        file));
         log = new SingleNodeLog(
                 NodeIdentity.hostname(),
                 clock,

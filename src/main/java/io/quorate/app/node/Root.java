@@ -113,11 +113,13 @@ final class Root {
         this.promises = promises;
         this.duties = duties;
         this.identity = new NodeIdentity(configuration, clock);
-this.keeper = switch (configuration.get(RaftKeys.LOG_MODE)) {
-case "raft" -> new RaftLogProvider(configuration);
-case "shared" -> new SharedLogProvider(configuration, context.getSystem().settings().config(), identity, clock);
-default -> new SingleLogProvider(configuration, clock);
-};
+        this.keeper = switch (configuration.get(RaftKeys.LOG_MODE)) {
+            case "raft" -> new RaftLogProvider(configuration);
+            case "shared" ->
+                new SharedLogProvider(
+                        configuration, context.getSystem().settings().config(), identity, clock);
+            default -> new SingleLogProvider(configuration, clock);
+        };
         this.log = keeper.log();
         this.samples = new ProbeSamples(configuration.duration(DiscoveryKeys.DISCOVERY_COLLECTION_RETENTION_SECONDS));
     }
@@ -156,9 +158,13 @@ default -> new SingleLogProvider(configuration, clock);
 
     static Behavior<Command> create(LiveConfiguration configuration, NodeMode duties, Promises promises) {
         return Behaviors.setup(context -> {
-try { return new Root(context, configuration, duties, promises).openLog(); }
-catch (IllegalArgumentException e) { promises.fail(ErrorText.of(e)); return Behaviors.stopped(); }
-});
+            try {
+                return new Root(context, configuration, duties, promises).openLog();
+            } catch (IllegalArgumentException e) {
+                promises.fail(ErrorText.of(e));
+                return Behaviors.stopped();
+            }
+        });
     }
 
     // ---- in the order of starting

@@ -58,6 +58,7 @@ import io.quorate.service.local.LimitedDiscovery;
 import io.quorate.service.local.OperatorOperations;
 import io.quorate.service.local.OperatorRecovery;
 import io.quorate.service.local.OperatorTakeovers;
+import io.quorate.service.port.LocalMember;
 import io.quorate.service.port.Ports;
 import io.quorate.service.port.ReadinessQueries;
 import io.quorate.settings.ClassificationKeys;
@@ -170,6 +171,7 @@ final class Watch {
                 "Retry of pending replicas failed",
                 new PendingReplicas(surroundings)::retry);
         keeper.seat()
+                .filter(LocalMember::isRaft)
                 .ifPresent(member ->
                         IsolationSchedule.start(configuration, context.getSystem(), surroundings, readModel, member));
         TopologyRecording.start(configuration, context.getSystem(), log, readModel, clock);

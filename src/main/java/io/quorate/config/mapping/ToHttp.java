@@ -51,7 +51,8 @@ public final class ToHttp {
                         c.get(HttpSecurityKeys.HTTP_MUTATIONS_BY_GET),
                         c.get(HttpSecurityKeys.HTTP_ALLOWED_ORIGINS)),
                 identity(c),
-                new Settings.WebUi(c.get(ProcessKeys.WEB_MESSAGE), c.get(ProcessKeys.REMOVE_TEXT_FROM_HOSTNAME_DISPLAY)));
+                new Settings.WebUi(
+                        c.get(ProcessKeys.WEB_MESSAGE), c.get(ProcessKeys.REMOVE_TEXT_FROM_HOSTNAME_DISPLAY)));
     }
 
     /** The host's name is the system's; one that has no domain is the same with and without it. */

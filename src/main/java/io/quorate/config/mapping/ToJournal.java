@@ -1,17 +1,17 @@
 package io.quorate.config.mapping;
 
-import java.time.Duration;
-import java.nio.file.Files;
-import java.util.Optional;
 import com.typesafe.config.Config;
 import com.typesafe.config.ConfigFactory;
 import io.quorate.config.Configuration;
 import io.quorate.settings.BackendKeys;
+import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Optional;
 
 /** Where the node keeps its log; in the form Akka reads, to be laid over {@code reference.conf}. */
 public final class ToJournal {
@@ -27,11 +27,13 @@ public final class ToJournal {
         values.put("akka.persistence.snapshot-store.plugin", "quorate.snapshot-store");
         for (String store : STORES) {
             if (isMysql(c)) {
-mysql(c).forEach((key, value) -> values.put(store + key, value));
-// Akka must not give up on a write before the driver does.
-values.put(store.replaceFirst("store\\.$", "circuit-breaker.call-timeout"), Math.max(60, 2 * readTimeoutSeconds(c)) + "s");
-} else if (isInMemory(c)) {
-values.put(store + "kind", "memory");
+                mysql(c).forEach((key, value) -> values.put(store + key, value));
+                // Akka must not give up on a write before the driver does.
+                values.put(
+                        store.replaceFirst("store\\.$", "circuit-breaker.call-timeout"),
+                        Math.max(60, 2 * readTimeoutSeconds(c)) + "s");
+            } else if (isInMemory(c)) {
+                values.put(store + "kind", "memory");
             } else {
                 values.put(store + "kind", "sqlite");
                 values.put(store + "sqlite.file", file(c).toString());
@@ -44,18 +46,22 @@ values.put(store + "kind", "memory");
         Map<String, Object> values = new HashMap<>();
         values.put("kind", "mysql");
         values.put("mysql.url", url(c));
-        values.put("mysql.password", c.get(BackendKeys.MYSQL_ORCHESTRATOR_PASSWORD).reveal());
-values.put("mysql.user", c.get(BackendKeys.MYSQL_ORCHESTRATOR_USER));
-values.put("mysql.reject-read-only", c.get(BackendKeys.MYSQL_ORCHESTRATOR_REJECT_READ_ONLY));
-values.put("mysql.max-packet-bytes", c.get(BackendKeys.MYSQL_ORCHESTRATOR_MAX_ALLOWED_PACKET));
-values.put("mysql.tls.required", c.get(BackendKeys.MYSQL_ORCHESTRATOR_USE_MUTUAL_TLS));
-values.put("mysql.tls.ca", c.get(BackendKeys.MYSQL_ORCHESTRATOR_SSL_CA_FILE));
-values.put("mysql.tls.certificate", c.get(BackendKeys.MYSQL_ORCHESTRATOR_SSL_CERT_FILE));
-values.put("mysql.tls.private-key", c.get(BackendKeys.MYSQL_ORCHESTRATOR_SSL_PRIVATE_KEY_FILE));
-values.put("mysql.tls.skip-verify", c.get(BackendKeys.MYSQL_ORCHESTRATOR_SSL_SKIP_VERIFY));
+        values.put(
+                "mysql.password", c.get(BackendKeys.MYSQL_ORCHESTRATOR_PASSWORD).reveal());
+        values.put("mysql.user", c.get(BackendKeys.MYSQL_ORCHESTRATOR_USER));
+        values.put("mysql.reject-read-only", c.get(BackendKeys.MYSQL_ORCHESTRATOR_REJECT_READ_ONLY));
+        values.put("mysql.max-packet-bytes", c.get(BackendKeys.MYSQL_ORCHESTRATOR_MAX_ALLOWED_PACKET));
+        values.put("mysql.tls.required", c.get(BackendKeys.MYSQL_ORCHESTRATOR_USE_MUTUAL_TLS));
+        values.put("mysql.tls.ca", c.get(BackendKeys.MYSQL_ORCHESTRATOR_SSL_CA_FILE));
+        values.put("mysql.tls.certificate", c.get(BackendKeys.MYSQL_ORCHESTRATOR_SSL_CERT_FILE));
+        values.put("mysql.tls.private-key", c.get(BackendKeys.MYSQL_ORCHESTRATOR_SSL_PRIVATE_KEY_FILE));
+        values.put("mysql.tls.skip-verify", c.get(BackendKeys.MYSQL_ORCHESTRATOR_SSL_SKIP_VERIFY));
 
         values.put("mysql.socket-timeout", readTimeoutSeconds(c) + "s");
-        values.put("mysql.create-schema", !c.get(BackendKeys.SKIP_ORCHESTRATOR_DATABASE_UPDATE) && !c.get(BackendKeys.PANIC_IF_DIFFERENT_DATABASE_DEPLOY));
+        values.put(
+                "mysql.create-schema",
+                !c.get(BackendKeys.SKIP_ORCHESTRATOR_DATABASE_UPDATE)
+                        && !c.get(BackendKeys.PANIC_IF_DIFFERENT_DATABASE_DEPLOY));
         // Otherwise the system property of the same meaning applies.
         if (c.get(BackendKeys.BACKEND_ALLOW_UNSAFE_DURABILITY)) {
             values.put("mysql.allow-unsafe-durability", true);
@@ -75,7 +81,9 @@ values.put("mysql.tls.skip-verify", c.get(BackendKeys.MYSQL_ORCHESTRATOR_SSL_SKI
     }
 
     private static boolean asksForMemory(Configuration c) {
-        return !isMysql(c) && !ToRaft.isGroup(c) && c.get(BackendKeys.SQLITE3_DATA_FILE).contains(":memory:");
+        return !isMysql(c)
+                && !ToRaft.isGroup(c)
+                && c.get(BackendKeys.SQLITE3_DATA_FILE).contains(":memory:");
     }
 
     private static boolean isInMemory(Configuration c) {
@@ -89,7 +97,9 @@ values.put("mysql.tls.skip-verify", c.get(BackendKeys.MYSQL_ORCHESTRATOR_SSL_SKI
 
     /** What people are told of the database: a file, or {@code host:port/schema}. */
     public static String description(Configuration c) {
-if (isInMemory(c)) { return ":memory:"; }
+        if (isInMemory(c)) {
+            return ":memory:";
+        }
         return isMysql(c)
                 ? c.get(BackendKeys.MYSQL_ORCHESTRATOR_HOST) + ":" + c.get(BackendKeys.MYSQL_ORCHESTRATOR_PORT) + "/"
                         + c.get(BackendKeys.MYSQL_ORCHESTRATOR_DATABASE)

@@ -1,9 +1,9 @@
 package io.quorate.config.mapping;
 
-import io.quorate.settings.TopologyKeys;
+import io.quorate.config.Configuration;
 import io.quorate.settings.RaftKeys;
 import io.quorate.settings.RecoveryKeys;
-import io.quorate.config.Configuration;
+import io.quorate.settings.TopologyKeys;
 import io.quorate.supervision.peers.PeerSettings;
 import java.util.List;
 import java.util.Map;

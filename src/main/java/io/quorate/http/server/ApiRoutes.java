@@ -77,7 +77,8 @@ public final class ApiRoutes {
         new ProxyCheckRoutes(ports, lookup).addTo(table);
         new HealthRoutes(ports).addTo(table);
         new RaftRoutes(ports.seat()).addTo(table);
-        ports.seat().filter(LocalMember::isRaft)
+        ports.seat()
+                .filter(LocalMember::isRaft)
                 .flatMap(seat -> lasting.leading().map(since -> new MembershipRoutes(seat, since, system)))
                 .ifPresent(routes -> routes.addTo(table));
         new MetricsRoutes(ports, lookup).addTo(table);

@@ -8,8 +8,6 @@ import java.lang.management.GarbageCollectorMXBean;
 import java.lang.management.ManagementFactory;
 import java.lang.management.MemoryUsage;
 import java.util.List;
-import java.util.Map;
-import java.util.TreeMap;
 
 /** {@code /debug/vars}: memory figures under the names of Go's runtime. There are no {@code pprof} profiles. */
 final class DebugPages {

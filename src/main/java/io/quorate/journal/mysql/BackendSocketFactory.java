@@ -1,21 +1,21 @@
 package io.quorate.journal.mysql;
 
+import com.mysql.cj.log.Log;
+import com.mysql.cj.protocol.ServerSession;
+import com.mysql.cj.protocol.SocketConnection;
+import com.mysql.cj.protocol.StandardSocketFactory;
+import io.quorate.journal.store.StoreSettings;
+import io.quorate.tls.PassphrasePrompt;
+import io.quorate.tls.TlsContexts;
 import java.io.Closeable;
 import java.io.IOException;
-import java.util.Optional;
 import java.nio.file.Path;
+import java.util.Optional;
 import java.util.Properties;
 import javax.net.ssl.SSLContext;
 import javax.net.ssl.SSLException;
 import javax.net.ssl.SSLParameters;
 import javax.net.ssl.SSLSocket;
-import com.mysql.cj.protocol.ServerSession;
-import com.mysql.cj.protocol.SocketConnection;
-import com.mysql.cj.protocol.StandardSocketFactory;
-import io.quorate.journal.store.StoreSettings;
-import com.mysql.cj.log.Log;
-import io.quorate.tls.TlsContexts;
-import io.quorate.tls.PassphrasePrompt;
 
 /** TLS to the backend from PEM files, which the driver cannot read. They are read at each connection, so they can be rotated. */
 public final class BackendSocketFactory extends StandardSocketFactory {
@@ -43,7 +43,8 @@ public final class BackendSocketFactory extends StandardSocketFactory {
             throws IOException {
         Properties properties = connection.getPropertySet().exposeAsProperties();
         boolean skipVerify = Boolean.parseBoolean(properties.getProperty(SKIP_VERIFY));
-        SSLSocket socket = (SSLSocket) context(properties, skipVerify).getSocketFactory().createSocket(rawSocket, host, port, true);
+        SSLSocket socket = (SSLSocket)
+                context(properties, skipVerify).getSocketFactory().createSocket(rawSocket, host, port, true);
         if (!skipVerify) {
             SSLParameters parameters = socket.getSSLParameters();
             parameters.setEndpointIdentificationAlgorithm("HTTPS");
@@ -57,8 +58,9 @@ public final class BackendSocketFactory extends StandardSocketFactory {
     private static SSLContext context(Properties properties, boolean skipVerify) throws SSLException {
         try {
             return TlsContexts.of(
-                    file(properties, CERTIFICATE).flatMap(certificate -> file(properties, KEY)
-                            .map(key -> TlsContexts.identity(certificate, key, PassphrasePrompt::entered))),
+                    file(properties, CERTIFICATE)
+                            .flatMap(certificate -> file(properties, KEY)
+                                    .map(key -> TlsContexts.identity(certificate, key, PassphrasePrompt::entered))),
                     TlsContexts.trust(file(properties, CA), skipVerify));
         } catch (IllegalArgumentException e) {
             throw new SSLException(e.getMessage(), e);
@@ -66,6 +68,8 @@ public final class BackendSocketFactory extends StandardSocketFactory {
     }
 
     private static Optional<Path> file(Properties properties, String name) {
-        return Optional.of(properties.getProperty(name, "")).filter(text -> !text.isEmpty()).map(Path::of);
+        return Optional.of(properties.getProperty(name, ""))
+                .filter(text -> !text.isEmpty())
+                .map(Path::of);
     }
 }

@@ -22,22 +22,26 @@ public final class MysqlServerCheck {
 
     /** Returns the largest payload in bytes. Throws when the server may lose commits and this is not allowed. */
     public static int check(String store, Session session, StoreSettings.Mysql settings) throws SQLException {
-boolean allowUnsafe = settings.allowUnsafeDurability();
+        boolean allowUnsafe = settings.allowUnsafeDurability();
         require(store, session, "innodb_flush_log_at_trx_commit", allowUnsafe);
         if (!session.text("SELECT @@global.log_bin").equals("0")) {
             require(store, session, "sync_binlog", allowUnsafe);
         }
-        return (int) Math.min(packetLimit(settings), Long.parseLong(session.text("SELECT @@max_allowed_packet"))) - PACKET_OVERHEAD;
+        return (int) Math.min(packetLimit(settings), Long.parseLong(session.text("SELECT @@max_allowed_packet")))
+                - PACKET_OVERHEAD;
     }
 
     static int packetLimit(StoreSettings.Mysql settings) {
-        return settings.maxPacketBytes() > 0 ? Math.max(SMALLEST_PACKET_LIMIT, settings.maxPacketBytes()) : Integer.MAX_VALUE;
+        return settings.maxPacketBytes() > 0
+                ? Math.max(SMALLEST_PACKET_LIMIT, settings.maxPacketBytes())
+                : Integer.MAX_VALUE;
     }
 
     /** An account with SUPER can write to a demoted primary, where the write would be lost. */
     public static void rejectReadOnly(Session session, StoreSettings.Mysql settings) throws SQLException {
         if (settings.rejectReadOnly() && !Set.of("0", "OFF").contains(session.text("SELECT @@global.read_only"))) {
-            throw new SQLException("the server is read-only, and MySQLOrchestratorRejectReadOnly is set", "HY000", 1290);
+            throw new SQLException(
+                    "the server is read-only, and MySQLOrchestratorRejectReadOnly is set", "HY000", 1290);
         }
     }
 

@@ -4,9 +4,6 @@ import com.zaxxer.hikari.HikariConfig;
 import com.zaxxer.hikari.HikariDataSource;
 import io.quorate.journal.store.JournalException;
 import io.quorate.journal.store.JournalStore;
-import io.quorate.journal.store.MysqlUrl;
-import io.quorate.journal.store.OwnerIdentity;
-import io.quorate.journal.store.Schema;
 import io.quorate.journal.store.Session;
 import io.quorate.journal.store.SnapshotTable;
 import io.quorate.journal.store.StoreSettings;
@@ -26,7 +23,6 @@ import org.slf4j.LoggerFactory;
 public final class MysqlStore implements JournalStore {
 
     private static final Logger LOG = LoggerFactory.getLogger(MysqlStore.class);
-
 
     /** What is there only while the store is open. */
     private record Open(MysqlOwnership ownership, HikariDataSource readers, int largestPayload) {}
@@ -61,8 +57,8 @@ public final class MysqlStore implements JournalStore {
         boolean done = false;
         try {
             connections.createMissingSchema();
-Session session = ownership.lock();
-OtherWriters.requireNone(name, session);
+            Session session = ownership.lock();
+            OtherWriters.requireNone(name, session);
             int largestPayload = MysqlServerCheck.check(name, session, settings.mysql());
             MysqlTables.ensure(name, session, settings.mysql());
             ownership.begin();
@@ -101,7 +97,7 @@ OtherWriters.requireNone(name, session);
         boolean done = false;
         try {
             Session session = writer();
-MysqlServerCheck.rejectReadOnly(session, settings.mysql());
+            MysqlServerCheck.rejectReadOnly(session, settings.mysql());
             store.ownership().verify(session);
             T result = work.run(session);
             session.connection().commit();

@@ -2,10 +2,10 @@ package io.quorate.journal.mysql;
 
 import io.quorate.journal.store.JournalException;
 import io.quorate.journal.store.OwnerIdentity;
-import java.sql.SQLException;
+import io.quorate.journal.store.Schema;
 import io.quorate.journal.store.Session;
 import io.quorate.journal.store.StoreSettings;
-import io.quorate.journal.store.Schema;
+import java.sql.SQLException;
 import java.util.List;
 
 /**
@@ -14,8 +14,7 @@ import java.util.List;
  */
 public final class MysqlTables {
 
-    public static final String ENGINE =
-            " ENGINE=InnoDB DEFAULT CHARSET=utf8mb4 COLLATE=utf8mb4_bin ROW_FORMAT=DYNAMIC";
+    public static final String ENGINE = " ENGINE=InnoDB DEFAULT CHARSET=utf8mb4 COLLATE=utf8mb4_bin ROW_FORMAT=DYNAMIC";
 
     private static final String METADATA =
             " meta_ser_id INT NULL, meta_ser_manifest VARCHAR(1000) NULL, meta_payload LONGBLOB NULL,";
@@ -54,13 +53,17 @@ public final class MysqlTables {
 
     static void requireCreationAllowed(String store, StoreSettings.Mysql settings) {
         if (!settings.createSchema()) {
-            throw new JournalException(store + " has no Quorate tables, and SkipOrchestratorDatabaseUpdate or"
-                    + " PanicIfDifferentDatabaseDeploy forbids creating them. Start one node once with both set to false.");
+            throw new JournalException(
+                    store + " has no Quorate tables, and SkipOrchestratorDatabaseUpdate or"
+                            + " PanicIfDifferentDatabaseDeploy forbids creating them. Start one node once with both set to false.");
         }
     }
 
     public static boolean exists(Session session, String table) throws SQLException {
-        return !session.query("SELECT 1 FROM information_schema.tables WHERE table_schema = DATABASE() AND table_name = ?",
-                row -> true, table).isEmpty();
+        return !session.query(
+                        "SELECT 1 FROM information_schema.tables WHERE table_schema = DATABASE() AND table_name = ?",
+                        row -> true,
+                        table)
+                .isEmpty();
     }
 }

@@ -1,9 +1,10 @@
 package io.quorate.journal.mysql;
 
 import io.quorate.journal.store.JournalInUseException;
-import java.util.Optional;
-import java.sql.SQLException;
 import io.quorate.journal.store.Session;
+import java.sql.SQLException;
+import java.util.Optional;
+
 /** Finds programs that use the same schema under another election protocol. */
 public final class OtherWriters {
 
@@ -23,16 +24,22 @@ public final class OtherWriters {
             return Optional.of("a Quorate node with another LogMode or an older version has locked the backend schema;"
                     + " stop that node, or run KILL " + connection + " on the backend if its host is gone");
         }
-        return orchestrator(session).map(host -> "orchestrator on " + host
-                + " holds the election row (active_node) in the backend schema; stop all orchestrator nodes to let Quorate lead");
+        return orchestrator(session)
+                .map(
+                        host -> "orchestrator on " + host
+                                + " holds the election row (active_node) in the backend schema; stop all orchestrator nodes to let Quorate lead");
     }
 
     /** For a node that needs the schema to itself. */
     static void requireNone(String store, Session session) throws SQLException {
         Optional<String> other = orchestrator(session).map(host -> "orchestrator on " + host);
         if (other.isEmpty() && MysqlTables.exists(session, "journal_node")) {
-            other = session.query("SELECT name FROM journal_node WHERE seen_at >= UNIX_TIMESTAMP() - " + NODE_SECONDS,
-                    row -> "node " + row.getString(1) + " with LogMode shared").stream().findFirst();
+            other = session
+                    .query(
+                            "SELECT name FROM journal_node WHERE seen_at >= UNIX_TIMESTAMP() - " + NODE_SECONDS,
+                            row -> "node " + row.getString(1) + " with LogMode shared")
+                    .stream()
+                    .findFirst();
         }
         if (other.isPresent()) {
             throw JournalInUseException.heldBy(store, other.get());
@@ -43,7 +50,12 @@ public final class OtherWriters {
         if (!MysqlTables.exists(session, "active_node")) {
             return Optional.empty();
         }
-        return session.query("SELECT hostname FROM active_node WHERE hostname <> ''"
-                + " AND UNIX_TIMESTAMP(last_seen_active) >= UNIX_TIMESTAMP() - " + ORCHESTRATOR_SECONDS, row -> row.getString(1)).stream().findFirst();
+        return session
+                .query(
+                        "SELECT hostname FROM active_node WHERE hostname <> ''"
+                                + " AND UNIX_TIMESTAMP(last_seen_active) >= UNIX_TIMESTAMP() - " + ORCHESTRATOR_SECONDS,
+                        row -> row.getString(1))
+                .stream()
+                .findFirst();
     }
 }

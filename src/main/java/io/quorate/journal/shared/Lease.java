@@ -9,7 +9,8 @@ package io.quorate.journal.shared;
  * @param millis the duration that the holder relies on
  * @param ownerEpoch differs from the epoch after a node with {@code LogMode: single} has opened the journal
  */
-public record Lease(long epoch, long version, String holder, String successor, long millis, long ownerEpoch, LogPosition end) {
+public record Lease(
+        long epoch, long version, String holder, String successor, long millis, long ownerEpoch, LogPosition end) {
 
     /** Whether the journal was written without this lease, so that the hash does not cover its end. */
     public boolean isBypassed() {

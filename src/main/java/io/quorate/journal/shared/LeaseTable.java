@@ -1,17 +1,19 @@
 package io.quorate.journal.shared;
 
 import io.quorate.journal.mysql.MysqlTables;
-import java.sql.SQLException;
 import io.quorate.journal.store.Session;
+import java.sql.SQLException;
+
 /**
  * The statements on {@code journal_lease}. Every transaction that changes the log first changes this row, so two writers
  * conflict on a row lock or, on different members of a cluster, in certification.
  */
 public final class LeaseTable {
 
-    static final String CREATE = "CREATE TABLE IF NOT EXISTS journal_lease (id INT NOT NULL PRIMARY KEY, epoch BIGINT NOT NULL,"
-            + " version BIGINT NOT NULL, holder VARCHAR(64) NOT NULL, successor VARCHAR(64) NOT NULL,"
-            + " millis BIGINT NOT NULL, log_hash BIGINT NOT NULL)" + MysqlTables.ENGINE;
+    static final String CREATE =
+            "CREATE TABLE IF NOT EXISTS journal_lease (id INT NOT NULL PRIMARY KEY, epoch BIGINT NOT NULL,"
+                    + " version BIGINT NOT NULL, holder VARCHAR(64) NOT NULL, successor VARCHAR(64) NOT NULL,"
+                    + " millis BIGINT NOT NULL, log_hash BIGINT NOT NULL)" + MysqlTables.ENGINE;
 
     static final String FIRST_ROW = "INSERT IGNORE INTO journal_lease VALUES (1, 0, 0, '', '', 0, 0)";
 
@@ -21,8 +23,9 @@ public final class LeaseTable {
      */
     static final String IN_EPOCH = "(SELECT epoch FROM journal_lease WHERE id = 1) = ?";
 
-    private static final String SELECT = "SELECT l.epoch, l.version, l.holder, l.successor, l.millis, o.epoch, s.highest_nr, l.log_hash"
-            + " FROM journal_lease l, journal_owner o, journal_stream s WHERE l.id = 1 AND o.id = 1 AND s.persistence_id = ?";
+    private static final String SELECT =
+            "SELECT l.epoch, l.version, l.holder, l.successor, l.millis, o.epoch, s.highest_nr, l.log_hash"
+                    + " FROM journal_lease l, journal_owner o, journal_stream s WHERE l.id = 1 AND o.id = 1 AND s.persistence_id = ?";
 
     private LeaseTable() {}
 
@@ -31,9 +34,22 @@ public final class LeaseTable {
     }
 
     private static Lease select(Session session, String sql) throws SQLException {
-        return session.query(sql, row -> new Lease(row.getLong(1), row.getLong(2), row.getString(3), row.getString(4),
-                row.getLong(5), row.getLong(6), new LogPosition(row.getLong(7), row.getLong(8))), SharedJournal.STREAM)
-                .stream().findFirst().orElseThrow(() -> new SQLException("a row of journal_lease, journal_owner or journal_stream is missing"));
+        return session
+                .query(
+                        sql,
+                        row -> new Lease(
+                                row.getLong(1),
+                                row.getLong(2),
+                                row.getString(3),
+                                row.getString(4),
+                                row.getLong(5),
+                                row.getLong(6),
+                                new LogPosition(row.getLong(7), row.getLong(8))),
+                        SharedJournal.STREAM)
+                .stream()
+                .findFirst()
+                .orElseThrow(
+                        () -> new SQLException("a row of journal_lease, journal_owner or journal_stream is missing"));
     }
 
     /** Begins an epoch, unless the lease has changed since it was read. */
@@ -41,18 +57,34 @@ public final class LeaseTable {
         if (!select(session, SELECT + " FOR UPDATE").equals(seen)) {
             return false;
         }
-        session.update("UPDATE journal_lease SET epoch = ?, version = ?, holder = ?, successor = '', millis = ?, log_hash = ? WHERE id = 1 AND epoch < ?",
-                next.epoch(), next.version(), next.holder(), next.millis(), next.end().hash(), next.epoch());
+        session.update(
+                "UPDATE journal_lease SET epoch = ?, version = ?, holder = ?, successor = '', millis = ?, log_hash = ? WHERE id = 1 AND epoch < ?",
+                next.epoch(),
+                next.version(),
+                next.holder(),
+                next.millis(),
+                next.end().hash(),
+                next.epoch());
         // Fences a node with LogMode single that has lost its named lock.
-        session.update("UPDATE journal_owner SET epoch = ?, holder = ? WHERE id = 1 AND " + IN_EPOCH,
-                next.epoch(), "a node with LogMode shared", next.epoch());
+        session.update(
+                "UPDATE journal_owner SET epoch = ?, holder = ? WHERE id = 1 AND " + IN_EPOCH,
+                next.epoch(),
+                "a node with LogMode shared",
+                next.epoch());
         return true;
     }
 
     /** Stores the next version within an epoch, unless the lease has changed since the previous one. */
     public static boolean advance(Session session, Lease next) throws SQLException {
-        return session.update("UPDATE journal_lease SET version = ?, holder = ?, successor = ?, log_hash = ? WHERE id = 1"
-                + " AND epoch = ? AND version = ? AND epoch = (SELECT o.epoch FROM journal_owner o WHERE o.id = 1 LOCK IN SHARE MODE)",
-                next.version(), next.holder(), next.successor(), next.end().hash(), next.epoch(), next.version() - 1) == 1;
+        return session.update(
+                        "UPDATE journal_lease SET version = ?, holder = ?, successor = ?, log_hash = ? WHERE id = 1"
+                                + " AND epoch = ? AND version = ? AND epoch = (SELECT o.epoch FROM journal_owner o WHERE o.id = 1 LOCK IN SHARE MODE)",
+                        next.version(),
+                        next.holder(),
+                        next.successor(),
+                        next.end().hash(),
+                        next.epoch(),
+                        next.version() - 1)
+                == 1;
     }
 }

@@ -2,6 +2,7 @@ package io.quorate.journal.shared;
 
 import io.quorate.journal.store.EventRow;
 import java.util.List;
+
 /**
  * A place in the log.
  *

@@ -1,11 +1,12 @@
 package io.quorate.journal.shared;
 
-import java.time.Duration;
-import java.util.List;
 import io.quorate.journal.mysql.MysqlTables;
 import io.quorate.journal.mysql.OtherWriters;
-import java.sql.SQLException;
 import io.quorate.journal.store.Session;
+import java.sql.SQLException;
+import java.time.Duration;
+import java.util.List;
+
 /** The statements on {@code journal_node}, where each process announces itself. Leadership does not depend on these rows. */
 public final class NodeTable {
 
@@ -25,22 +26,34 @@ public final class NodeTable {
         }
     }
 
-    static final String CREATE = "CREATE TABLE IF NOT EXISTS journal_node (token VARCHAR(64) NOT NULL PRIMARY KEY, name TEXT NOT NULL,"
-            + " uri TEXT NOT NULL, version TEXT NOT NULL, log_format INT NOT NULL, applied_nr BIGINT NOT NULL,"
-            + " seen_at BIGINT NOT NULL)" + MysqlTables.ENGINE;
+    static final String CREATE =
+            "CREATE TABLE IF NOT EXISTS journal_node (token VARCHAR(64) NOT NULL PRIMARY KEY, name TEXT NOT NULL,"
+                    + " uri TEXT NOT NULL, version TEXT NOT NULL, log_format INT NOT NULL, applied_nr BIGINT NOT NULL,"
+                    + " seen_at BIGINT NOT NULL)" + MysqlTables.ENGINE;
 
     private NodeTable() {}
 
     public static void announce(SharedStore store, Identity node, long appliedIndex) {
-        store.update("INSERT INTO journal_node VALUES (?, ?, ?, ?, ?, ?, UNIX_TIMESTAMP()) ON DUPLICATE KEY UPDATE applied_nr = ?, seen_at = UNIX_TIMESTAMP()",
-                node.token(), node.name(), node.uri(), node.version(), node.format(), appliedIndex, appliedIndex);
+        store.update(
+                "INSERT INTO journal_node VALUES (?, ?, ?, ?, ?, ?, UNIX_TIMESTAMP()) ON DUPLICATE KEY UPDATE applied_nr = ?, seen_at = UNIX_TIMESTAMP()",
+                node.token(),
+                node.name(),
+                node.uri(),
+                node.version(),
+                node.format(),
+                appliedIndex,
+                appliedIndex);
     }
 
     /** Sorted by name, then newest first. */
     public static List<Heartbeat> read(Session session) throws SQLException {
-        return session.query("SELECT token, name, uri, version, log_format, applied_nr, seen_at, UNIX_TIMESTAMP() FROM journal_node ORDER BY name, seen_at DESC",
-                row -> new Heartbeat(new Identity(row.getString(1), row.getString(2), row.getString(3), row.getString(4), row.getInt(5)),
-                        row.getLong(6), Duration.ofSeconds(Math.max(0, row.getLong(8) - row.getLong(7)))));
+        return session.query(
+                "SELECT token, name, uri, version, log_format, applied_nr, seen_at, UNIX_TIMESTAMP() FROM journal_node ORDER BY name, seen_at DESC",
+                row -> new Heartbeat(
+                        new Identity(
+                                row.getString(1), row.getString(2), row.getString(3), row.getString(4), row.getInt(5)),
+                        row.getLong(6),
+                        Duration.ofSeconds(Math.max(0, row.getLong(8) - row.getLong(7)))));
     }
 
     public static void remove(SharedStore store, String token) {

@@ -1,19 +1,20 @@
 package io.quorate.journal.shared;
 
-import java.util.ArrayList;
+import static io.quorate.journal.shared.LeaseTable.IN_EPOCH;
+
 import io.quorate.journal.store.EventRow;
 import io.quorate.journal.store.EventTable;
 import io.quorate.journal.store.JournalDamagedException;
-import java.util.List;
-import java.util.Map;
-import java.util.Optional;
-import java.sql.SQLException;
 import io.quorate.journal.store.Session;
 import io.quorate.journal.store.SnapshotRange;
 import io.quorate.journal.store.SnapshotRow;
 import io.quorate.journal.store.SnapshotTable;
 import io.quorate.journal.store.StreamState;
-import static io.quorate.journal.shared.LeaseTable.IN_EPOCH;
+import java.sql.SQLException;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
 
 /**
  * The entries and snapshots of a shared backend. They are the rows that a single node writes, so either mode opens the
@@ -30,7 +31,12 @@ public final class SharedJournal {
      * @param isComplete the snapshot and the entries replace the reader's state, instead of continuing it
      * @param isDiverged the backend lacks entries that the reader has applied
      */
-    public record Tail(Lease lease, boolean isComplete, boolean isDiverged, Optional<SnapshotRow.Loaded> snapshot, List<EventRow> entries) {}
+    public record Tail(
+            Lease lease,
+            boolean isComplete,
+            boolean isDiverged,
+            Optional<SnapshotRow.Loaded> snapshot,
+            List<EventRow> entries) {}
 
     private static final SnapshotRange ANY = new SnapshotRange(0, Long.MAX_VALUE, 0, Long.MAX_VALUE);
     private static final int ENTRIES_PER_DELETE = 100;
@@ -52,7 +58,9 @@ public final class SharedJournal {
         return store.read(session -> {
             Lease lease = LeaseTable.read(session);
             boolean isDiverged = lease.end().index() < applied.index();
-            if (!isDiverged && applied.index() > 0 && applied.index() >= stream(session).deletedTo()) {
+            if (!isDiverged
+                    && applied.index() > 0
+                    && applied.index() >= stream(session).deletedTo()) {
                 List<EventRow> entries = entriesAfter(session, applied.index());
                 if (lease.isBypassed() || applied.after(entries).equals(lease.end())) {
                     return new Tail(lease, false, false, Optional.empty(), entries);
@@ -62,7 +70,8 @@ public final class SharedJournal {
             Optional<SnapshotRow.Loaded> snapshot = snapshots.newest(session, STREAM, ANY);
             long from = snapshot.map(loaded -> loaded.row().sequenceNr()).orElse(0L);
             if (from < stream(session).deletedTo()) {
-                throw JournalDamagedException.at(store.name(), STREAM, from, "the snapshot that covers the deleted entries is missing");
+                throw JournalDamagedException.at(
+                        store.name(), STREAM, from, "the snapshot that covers the deleted entries is missing");
             }
             return new Tail(lease, true, isDiverged, snapshot, entriesAfter(session, from));
         });
@@ -88,11 +97,21 @@ public final class SharedJournal {
         StreamState stream = stream(session);
         streamId = stream.id();
         for (String table : List.of("journal_event", "journal_snapshot")) {
-            session.update("DELETE FROM " + table + " WHERE stream_id = ? AND sequence_nr > ? AND " + IN_EPOCH, streamId, stream.highestNr(), lease.epoch());
+            session.update(
+                    "DELETE FROM " + table + " WHERE stream_id = ? AND sequence_nr > ? AND " + IN_EPOCH,
+                    streamId,
+                    stream.highestNr(),
+                    lease.epoch());
         }
-        session.update("UPDATE journal_stream SET highest_nr = ?, deleted_to = LEAST(deleted_to, ?) WHERE id = ? AND " + IN_EPOCH,
-                stream.highestNr(), stream.highestNr(), streamId, lease.epoch());
-        return Long.parseLong(session.text("SELECT COALESCE(MAX(sequence_nr), 0) FROM journal_snapshot WHERE stream_id = " + streamId));
+        session.update(
+                "UPDATE journal_stream SET highest_nr = ?, deleted_to = LEAST(deleted_to, ?) WHERE id = ? AND "
+                        + IN_EPOCH,
+                stream.highestNr(),
+                stream.highestNr(),
+                streamId,
+                lease.epoch());
+        return Long.parseLong(session.text(
+                "SELECT COALESCE(MAX(sequence_nr), 0) FROM journal_snapshot WHERE stream_id = " + streamId));
     }
 
     public void append(Session session, long epoch, List<EventRow> rows) throws SQLException {
@@ -103,16 +122,30 @@ public final class SharedJournal {
             long previous = row.sequenceNr() - 1;
             if (store.logsStatements()) {
                 // The driver cannot merge conditional inserts, so each costs a round trip.
-                session.update("INSERT INTO journal_event (stream_id, sequence_nr, previous_nr, written_at, writer, manifest, ser_id,"
-                        + " ser_manifest, payload, crc32c) SELECT ?, ?, ?, ?, ?, '', ?, ?, ?, ? FROM DUAL WHERE " + IN_EPOCH,
-                        streamId, row.sequenceNr(), previous, row.writtenAt(), row.writer(), row.event().serializerId(),
-                        row.event().manifest(), row.event().bytes(), row.checksum(previous), epoch);
+                session.update(
+                        "INSERT INTO journal_event (stream_id, sequence_nr, previous_nr, written_at, writer, manifest, ser_id,"
+                                + " ser_manifest, payload, crc32c) SELECT ?, ?, ?, ?, ?, '', ?, ?, ?, ? FROM DUAL WHERE "
+                                + IN_EPOCH,
+                        streamId,
+                        row.sequenceNr(),
+                        previous,
+                        row.writtenAt(),
+                        row.writer(),
+                        row.event().serializerId(),
+                        row.event().manifest(),
+                        row.event().bytes(),
+                        row.checksum(previous),
+                        epoch);
             } else {
                 events.add(session, streamId, previous, row);
             }
         }
         events.flush(session);
-        session.update("UPDATE journal_stream SET highest_nr = ? WHERE id = ? AND " + IN_EPOCH, rows.get(rows.size() - 1).sequenceNr(), streamId, epoch);
+        session.update(
+                "UPDATE journal_stream SET highest_nr = ? WHERE id = ? AND " + IN_EPOCH,
+                rows.get(rows.size() - 1).sequenceNr(),
+                streamId,
+                epoch);
     }
 
     /** The time keeps the ID apart from those that a former primary has not replicated yet. */
@@ -121,28 +154,55 @@ public final class SharedJournal {
     }
 
     public void writeChunk(Session session, long epoch, long id, int number, byte[] bytes) throws SQLException {
-        session.update("INSERT INTO journal_snapshot_chunk (snapshot_id, no, bytes) SELECT ?, ?, ? FROM DUAL WHERE " + IN_EPOCH, id, number, bytes, epoch);
+        session.update(
+                "INSERT INTO journal_snapshot_chunk (snapshot_id, no, bytes) SELECT ?, ?, ? FROM DUAL WHERE "
+                        + IN_EPOCH,
+                id,
+                number,
+                bytes,
+                epoch);
     }
 
     /** Makes the chunks the only snapshot. */
-    public void publishSnapshot(Session session, long epoch, long id, SnapshotRow row, int size, long checksum) throws SQLException {
+    public void publishSnapshot(Session session, long epoch, long id, SnapshotRow row, int size, long checksum)
+            throws SQLException {
         session.update("DELETE FROM journal_snapshot WHERE stream_id = ? AND " + IN_EPOCH, streamId, epoch);
-        session.update("INSERT INTO journal_snapshot (id, stream_id, sequence_nr, created_at, ser_id, ser_manifest, size, crc32c)"
-                + " SELECT ?, ?, ?, ?, ?, ?, ?, ? FROM DUAL WHERE " + IN_EPOCH,
-                id, streamId, row.sequenceNr(), row.createdAt(), row.serializerId(), row.manifest(), size, checksum, epoch);
+        session.update(
+                "INSERT INTO journal_snapshot (id, stream_id, sequence_nr, created_at, ser_id, ser_manifest, size, crc32c)"
+                        + " SELECT ?, ?, ?, ?, ?, ?, ?, ? FROM DUAL WHERE " + IN_EPOCH,
+                id,
+                streamId,
+                row.sequenceNr(),
+                row.createdAt(),
+                row.serializerId(),
+                row.manifest(),
+                size,
+                checksum,
+                epoch);
     }
 
     /** Deletes some entries up to the index, and some chunks without a snapshot. Returns false if none were left. */
     public boolean compact(Session session, long epoch, long index) throws SQLException {
-        session.update("UPDATE journal_stream SET deleted_to = GREATEST(deleted_to, ?) WHERE id = ? AND " + IN_EPOCH, index, streamId, epoch);
-        long first = Long.parseLong(session.text("SELECT COALESCE(MIN(sequence_nr), 0) FROM journal_event WHERE stream_id = " + streamId));
-        int deleted = session.update("DELETE FROM journal_event WHERE stream_id = ? AND sequence_nr <= ? AND " + IN_EPOCH,
-                streamId, Math.min(index, first + ENTRIES_PER_DELETE), epoch);
+        session.update(
+                "UPDATE journal_stream SET deleted_to = GREATEST(deleted_to, ?) WHERE id = ? AND " + IN_EPOCH,
+                index,
+                streamId,
+                epoch);
+        long first = Long.parseLong(
+                session.text("SELECT COALESCE(MIN(sequence_nr), 0) FROM journal_event WHERE stream_id = " + streamId));
+        int deleted = session.update(
+                "DELETE FROM journal_event WHERE stream_id = ? AND sequence_nr <= ? AND " + IN_EPOCH,
+                streamId,
+                Math.min(index, first + ENTRIES_PER_DELETE),
+                epoch);
         for (Map.Entry<Long, Integer> orphan : session.query(
                 "SELECT snapshot_id, MAX(no) FROM journal_snapshot_chunk WHERE snapshot_id NOT IN (SELECT id FROM journal_snapshot) GROUP BY snapshot_id LIMIT 1",
                 row -> Map.entry(row.getLong(1), row.getInt(2)))) {
-            deleted += session.update("DELETE FROM journal_snapshot_chunk WHERE snapshot_id = ? AND no > ? AND " + IN_EPOCH,
-                    orphan.getKey(), orphan.getValue() - CHUNKS_PER_DELETE, epoch);
+            deleted += session.update(
+                    "DELETE FROM journal_snapshot_chunk WHERE snapshot_id = ? AND no > ? AND " + IN_EPOCH,
+                    orphan.getKey(),
+                    orphan.getValue() - CHUNKS_PER_DELETE,
+                    epoch);
         }
         return deleted > 0;
     }

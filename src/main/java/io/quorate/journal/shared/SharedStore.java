@@ -1,22 +1,23 @@
 package io.quorate.journal.shared;
 
-import java.sql.Connection;
-import java.time.Duration;
-import io.quorate.journal.store.EventTable;
-import java.util.HashMap;
-import io.quorate.journal.store.JournalException;
-import io.quorate.journal.store.JournalStore;
-import java.util.Map;
 import io.quorate.journal.mysql.MysqlConnections;
 import io.quorate.journal.mysql.MysqlServerCheck;
 import io.quorate.journal.mysql.MysqlTables;
-import org.jspecify.annotations.Nullable;
-import java.util.Objects;
-import java.sql.SQLException;
+import io.quorate.journal.store.EventTable;
+import io.quorate.journal.store.JournalException;
+import io.quorate.journal.store.JournalStore;
 import io.quorate.journal.store.Session;
-import java.util.Set;
 import io.quorate.journal.store.StoreSettings;
+import java.sql.Connection;
+import java.sql.SQLException;
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
 import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
+
 /**
  * One node's connection to a shared backend. Any failure drops the connection, so that a proxy or DNS can route the next
  * one to another server. For one thread.
@@ -74,7 +75,8 @@ public final class SharedStore implements JournalStore {
         configure(setup);
         largestPayload = MysqlServerCheck.check(name(), setup, settings);
         MysqlTables.ensure(name(), setup, settings);
-        if (!MysqlTables.exists(setup, "journal_lease") || setup.text("SELECT COUNT(*) FROM journal_lease").equals("0")) {
+        if (!MysqlTables.exists(setup, "journal_lease")
+                || setup.text("SELECT COUNT(*) FROM journal_lease").equals("0")) {
             setup.execute(NodeTable.CREATE);
             setup.execute(RequestTable.CREATE);
             new EventTable(this).findOrCreate(setup, SharedJournal.STREAM);
@@ -85,9 +87,10 @@ public final class SharedStore implements JournalStore {
 
     private void configure(Session fresh) throws SQLException {
         Map<String, String> variables = new HashMap<>();
-        fresh.query("SHOW VARIABLES WHERE Variable_name IN ('hostname', 'port', 'server_id', 'log_bin', 'binlog_format',"
-                + " 'wsrep_on', 'group_replication_group_name', 'group_replication_consistency')",
-                row -> Map.entry(row.getString(1), Objects.toString(row.getString(2), "")))
+        fresh.query(
+                        "SHOW VARIABLES WHERE Variable_name IN ('hostname', 'port', 'server_id', 'log_bin', 'binlog_format',"
+                                + " 'wsrep_on', 'group_replication_group_name', 'group_replication_consistency')",
+                        row -> Map.entry(row.getString(1), Objects.toString(row.getString(2), "")))
                 .forEach(variable -> variables.put(variable.getKey(), variable.getValue()));
         server = variables.get("hostname") + ":" + variables.get("port") + "/" + variables.get("server_id");
         logsStatements = "ON".equals(variables.get("log_bin")) && !"ROW".equals(variables.get("binlog_format"));
@@ -97,7 +100,8 @@ public final class SharedStore implements JournalStore {
         if ("ON".equals(variables.get("wsrep_on"))) {
             fresh.execute("SET SESSION wsrep_sync_wait = 7");
         }
-        if (!variables.getOrDefault("group_replication_group_name", "").isEmpty() && variables.containsKey("group_replication_consistency")) {
+        if (!variables.getOrDefault("group_replication_group_name", "").isEmpty()
+                && variables.containsKey("group_replication_consistency")) {
             fresh.execute("SET SESSION group_replication_consistency = 'BEFORE'");
         }
     }

@@ -1,14 +1,15 @@
 package io.quorate.journal.sqlite;
 
-import java.sql.DriverManager;
 import io.quorate.journal.store.JournalException;
 import io.quorate.journal.store.JournalStore;
-import org.jspecify.annotations.Nullable;
 import io.quorate.journal.store.OwnerIdentity;
-import java.nio.file.Path;
-import java.sql.SQLException;
 import io.quorate.journal.store.Schema;
 import io.quorate.journal.store.Session;
+import java.nio.file.Path;
+import java.sql.DriverManager;
+import java.sql.SQLException;
+import org.jspecify.annotations.Nullable;
+
 /** A journal in an in-memory SQLite database, which lives as long as its one connection. */
 public final class MemoryStore implements JournalStore {
 

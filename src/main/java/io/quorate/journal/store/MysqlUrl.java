@@ -20,7 +20,8 @@ public record MysqlUrl(String jdbc, String authority, String schema) {
     public static MysqlUrl parse(String url) {
         Matcher form = FORM.matcher(url);
         if (!form.matches()) {
-            throw refuse("must have the form jdbc:mysql://host:port/schema; check MySQLOrchestratorHost and MySQLOrchestratorDatabase");
+            throw refuse(
+                    "must have the form jdbc:mysql://host:port/schema; check MySQLOrchestratorHost and MySQLOrchestratorDatabase");
         }
         String authority = form.group(1);
         if (authority.contains("@")) {

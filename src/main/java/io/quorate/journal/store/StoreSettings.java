@@ -65,10 +65,10 @@ public record StoreSettings(
             Duration lockWaitTimeout,
             Duration renewInterval,
             boolean allowUnsafeDurability,
-boolean createSchema,
-boolean rejectReadOnly,
-int maxPacketBytes,
-Tls tls) {
+            boolean createSchema,
+            boolean rejectReadOnly,
+            int maxPacketBytes,
+            Tls tls) {
         public Mysql {
             requirePositive("mysql.connect-timeout", connectTimeout);
             requirePositive("mysql.socket-timeout", socketTimeout);
@@ -110,8 +110,16 @@ Tls tls) {
                         mysql.getDuration("socket-timeout"),
                         mysql.getDuration("lock-wait-timeout"),
                         mysql.getDuration("renew-interval"),
-                        mysql.getBoolean("allow-unsafe-durability"), mysql.getBoolean("create-schema"), mysql.getBoolean("reject-read-only"), mysql.getInt("max-packet-bytes"),
-new Tls(mysql.getBoolean("tls.required"), mysql.getString("tls.ca"), mysql.getString("tls.certificate"), mysql.getString("tls.private-key"), mysql.getBoolean("tls.skip-verify"))));
+                        mysql.getBoolean("allow-unsafe-durability"),
+                        mysql.getBoolean("create-schema"),
+                        mysql.getBoolean("reject-read-only"),
+                        mysql.getInt("max-packet-bytes"),
+                        new Tls(
+                                mysql.getBoolean("tls.required"),
+                                mysql.getString("tls.ca"),
+                                mysql.getString("tls.certificate"),
+                                mysql.getString("tls.private-key"),
+                                mysql.getBoolean("tls.skip-verify"))));
     }
 
     private static Kind kind(String name) {

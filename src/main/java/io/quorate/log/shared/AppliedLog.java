@@ -1,16 +1,17 @@
 package io.quorate.log.shared;
 
-import java.util.ArrayList;
-import io.quorate.statemachine.ClusterState;
-import java.util.function.Consumer;
+import io.quorate.journal.shared.LogPosition;
+import io.quorate.journal.shared.SharedJournal;
 import io.quorate.journal.store.Encoded;
 import io.quorate.journal.store.EventRow;
 import io.quorate.log.Kept;
-import java.util.List;
-import io.quorate.journal.shared.LogPosition;
-import java.util.Optional;
-import io.quorate.journal.shared.SharedJournal;
 import io.quorate.log.StateSerializer;
+import io.quorate.statemachine.ClusterState;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Consumer;
+
 /** This node's copy of the state. The log's thread changes it; any thread may read. */
 final class AppliedLog {
 
@@ -34,7 +35,10 @@ final class AppliedLog {
 
     void apply(SharedJournal.Tail tail) {
         Kept next = tail.isComplete()
-                ? tail.snapshot().map(loaded -> Kept.fromSnapshot(decode(loaded.state(), loaded.row().sequenceNr()))).orElse(Kept.EMPTY)
+                ? tail.snapshot()
+                        .map(loaded -> Kept.fromSnapshot(
+                                decode(loaded.state(), loaded.row().sequenceNr())))
+                        .orElse(Kept.EMPTY)
                 : kept;
         for (EventRow row : tail.entries()) {
             next = next.with(decode(row.event(), row.sequenceNr()));
@@ -54,8 +58,16 @@ final class AppliedLog {
     List<EventRow> rowsFor(List<Object> events, long epoch, long nowMillis) {
         List<EventRow> rows = new ArrayList<>();
         for (Object event : events) {
-            Encoded encoded = new Encoded(SERIALIZER.identifier(), SERIALIZER.manifest(event), SERIALIZER.toBinary(event));
-            rows.add(new EventRow(SharedJournal.STREAM, position.index() + rows.size() + 1, nowMillis, "epoch-" + epoch, "", encoded, Optional.empty()));
+            Encoded encoded =
+                    new Encoded(SERIALIZER.identifier(), SERIALIZER.manifest(event), SERIALIZER.toBinary(event));
+            rows.add(new EventRow(
+                    SharedJournal.STREAM,
+                    position.index() + rows.size() + 1,
+                    nowMillis,
+                    "epoch-" + epoch,
+                    "",
+                    encoded,
+                    Optional.empty()));
         }
         return rows;
     }
@@ -64,7 +76,10 @@ final class AppliedLog {
         try {
             return SERIALIZER.fromBinary(stored.bytes(), stored.manifest());
         } catch (RuntimeException e) {
-            throw new IllegalStateException("cannot read entry " + index + " of the backend's log: " + e.getMessage() + "; run the version that wrote it", e);
+            throw new IllegalStateException(
+                    "cannot read entry " + index + " of the backend's log: " + e.getMessage()
+                            + "; run the version that wrote it",
+                    e);
         }
     }
 }

@@ -1,28 +1,29 @@
 package io.quorate.log.shared;
 
-import java.util.concurrent.atomic.AtomicReference;
-import io.quorate.statemachine.ClusterState;
-import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.ConcurrentLinkedQueue;
-import java.time.Duration;
-import java.time.InstantSource;
-import io.quorate.journal.store.JournalDamagedException;
-import io.quorate.journal.store.JournalException;
+import io.quorate.journal.mysql.OtherWriters;
 import io.quorate.journal.shared.Lease;
 import io.quorate.journal.shared.LeaseTable;
 import io.quorate.journal.shared.LogPosition;
-import io.quorate.log.LogUnavailable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 import io.quorate.journal.shared.NodeTable;
-import java.util.Objects;
-import java.util.Optional;
-import io.quorate.journal.mysql.OtherWriters;
-import java.util.Queue;
-import java.util.concurrent.Semaphore;
 import io.quorate.journal.shared.SharedJournal;
 import io.quorate.journal.shared.SharedStore;
+import io.quorate.journal.store.JournalDamagedException;
+import io.quorate.journal.store.JournalException;
+import io.quorate.log.LogUnavailable;
+import io.quorate.statemachine.ClusterState;
+import java.time.Duration;
+import java.time.InstantSource;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.Queue;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicReference;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
 /**
  * The log's thread. Each round reads the lease and new entries, then leads, takes the lease or forwards proposals. A
  * backend failure after start-up makes the node unhealthy until a round succeeds.
@@ -122,7 +123,8 @@ final class BackendLoop implements Runnable {
         if (failuresInRow > 1) {
             Thread.sleep(RETRY_MILLIS);
         } else if (failuresInRow == 0 && !(queue.size() > 0 && election.holds(System.nanoTime()))) {
-            boolean unused = wakeUp.tryAcquire(forwarder.isWaiting() ? REPLY_POLL_MILLIS : POLL_MILLIS, TimeUnit.MILLISECONDS);
+            boolean unused =
+                    wakeUp.tryAcquire(forwarder.isWaiting() ? REPLY_POLL_MILLIS : POLL_MILLIS, TimeUnit.MILLISECONDS);
         }
         wakeUp.drainPermits();
     }
@@ -198,10 +200,11 @@ final class BackendLoop implements Runnable {
         if (tail.isDiverged()) {
             writer.resign();
         }
-ClusterState previous = applied.kept().state();
+        ClusterState previous = applied.kept().state();
         applied.apply(tail);
         if (tail.isDiverged()) {
-            listener.rewound(new SharedLog.Rewind(before.index(), applied.position().index(), previous));
+            listener.rewound(
+                    new SharedLog.Rewind(before.index(), applied.position().index(), previous));
         }
     }
 
@@ -225,18 +228,26 @@ ClusterState previous = applied.kept().state();
             }
         } else if (leader.isPresent() && !forwarder.isWaiting()) {
             long epoch = election.lease().epoch();
-            successor.ifPresentOrElse(token -> forwarder.sendTransfer(epoch, token), () -> forwarder.sendChanges(epoch));
+            successor.ifPresentOrElse(
+                    token -> forwarder.sendTransfer(epoch, token), () -> forwarder.sendChanges(epoch));
         }
     }
 
     private Optional<String> requestedSuccessor(Optional<String> leader) {
-        transfers.stream().filter(transfer -> leader.equals(Optional.of(transfer.successor()))).forEach(transfer -> transfer.done().complete(null));
+        transfers.stream()
+                .filter(transfer -> leader.equals(Optional.of(transfer.successor())))
+                .forEach(transfer -> transfer.done().complete(null));
         transfers.removeIf(transfer -> transfer.done().isDone());
         Transfer next = transfers.peek();
         // A successor that is down costs one lease without a leader; asking again would cost another.
-        if (next != null && next.successor().equals(election.lease().successor()) && !next.successor().equals(nodes.self().token())
-                && election.sinceChange(System.nanoTime()).toMillis() > election.lease().millis() * 4 / 5) {
-            next.done().completeExceptionally(new LogUnavailable("node " + nodes.nameOf(next.successor()) + " did not take the lease; check its health"));
+        if (next != null
+                && next.successor().equals(election.lease().successor())
+                && !next.successor().equals(nodes.self().token())
+                && election.sinceChange(System.nanoTime()).toMillis()
+                        > election.lease().millis() * 4 / 5) {
+            next.done()
+                    .completeExceptionally(new LogUnavailable(
+                            "node " + nodes.nameOf(next.successor()) + " did not take the lease; check its health"));
             return Optional.empty();
         }
         return Optional.ofNullable(next).map(Transfer::successor);
@@ -244,10 +255,10 @@ ClusterState previous = applied.kept().state();
 
     private void leave() {
         try {
+            store.connect();
             if (election.holds(System.nanoTime())) {
                 writer.release("");
             }
-            store.connect();
             NodeTable.remove(store, nodes.self().token());
         } catch (JournalException e) {
             LOG.info("Failed to sign off from the backend; any lease expires by itself: {}", e.getMessage());

@@ -1,12 +1,13 @@
 package io.quorate.log.shared;
 
-import io.quorate.journal.store.EventRow;
-import java.util.List;
-import org.jspecify.annotations.Nullable;
-import java.util.Optional;
-import java.sql.SQLException;
-import io.quorate.journal.store.Session;
 import io.quorate.journal.shared.SharedJournal;
+import io.quorate.journal.store.EventRow;
+import io.quorate.journal.store.Session;
+import java.sql.SQLException;
+import java.util.List;
+import java.util.Optional;
+import org.jspecify.annotations.Nullable;
+
 /**
  * Writes snapshots and deletes what they cover, a small step in each of the leader's transactions. The entries since the
  * previous snapshot stay, so that followers need not reload. For the log's thread.
@@ -51,8 +52,11 @@ final class Compactor {
     }
 
     private boolean isDue() {
-        return isForced || applied.position().index() - snapshotIndex >= EVERY_ENTRIES
-                || bytesSince >= Math.max(EVERY_BYTES, applied.kept().state().keyValues().bytes());
+        return isForced
+                || applied.position().index() - snapshotIndex >= EVERY_ENTRIES
+                || bytesSince
+                        >= Math.max(
+                                EVERY_BYTES, applied.kept().state().keyValues().bytes());
     }
 
     /** To be followed by {@link #committed} or {@link #cancel}. */
@@ -74,7 +78,13 @@ final class Compactor {
         }
         Optional<SnapshotStream.Summary> summary = snapshot.summary();
         if (summary.isPresent()) {
-            journal.publishSnapshot(session, epoch, id, snapshot.row(), summary.get().size(), summary.get().checksum());
+            journal.publishSnapshot(
+                    session,
+                    epoch,
+                    id,
+                    snapshot.row(),
+                    summary.get().size(),
+                    summary.get().checksum());
             isPublishing = true;
         }
     }

@@ -1,14 +1,15 @@
 package io.quorate.log.shared;
 
-import java.time.Duration;
-import io.quorate.log.Leadership;
 import io.quorate.journal.shared.Lease;
 import io.quorate.journal.shared.LogPosition;
-import java.util.function.LongSupplier;
+import io.quorate.log.Leadership;
+import java.time.Duration;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.concurrent.TimeUnit;
+import java.util.function.LongSupplier;
 import java.util.function.UnaryOperator;
+
 /**
  * One node's view of the lease. The holder relies on it for four fifths of its duration from before a renewal; others
  * wait the whole duration from after reading that renewal. Both use their own monotonic clock, in nanoseconds, so no two
@@ -38,9 +39,14 @@ final class Election {
         boolean isOtherServer = !from.equals(server);
         if (!read.equals(lease) || isOtherServer) {
             isRewound = read.isBefore(lease) || (isRewound && read.equals(lease));
-            isHolderAlive = !server.isEmpty() && lease.isBefore(read) && !read.holder().isEmpty();
+            isHolderAlive =
+                    !server.isEmpty() && lease.isBefore(read) && !read.holder().isEmpty();
             // On another server, commits of this epoch may still arrive by replication. A new epoch overrides them.
-            isHolder &= !isOtherServer && !isRewound && !read.isBypassed() && read.epoch() == lease.epoch() && read.holder().equals(token);
+            isHolder &= !isOtherServer
+                    && !isRewound
+                    && !read.isBypassed()
+                    && read.epoch() == lease.epoch()
+                    && read.holder().equals(token);
             changedAt = now;
         }
         lease = read;
@@ -54,7 +60,9 @@ final class Election {
 
     synchronized boolean mayAcquire(long now) {
         boolean isOwn = lease.holder().equals(token) && lease.epoch() == highestEpoch;
-        boolean isFree = lease.holder().isEmpty() && !isRewound && (lease.successor().isEmpty() || lease.successor().equals(token));
+        boolean isFree = lease.holder().isEmpty()
+                && !isRewound
+                && (lease.successor().isEmpty() || lease.successor().equals(token));
         return isOwn || isFree || now - changedAt >= TimeUnit.MILLISECONDS.toNanos(lease.millis());
     }
 
@@ -96,7 +104,8 @@ final class Election {
 
     /** The token of the holder, if it was recently seen to renew. */
     synchronized Optional<String> leader(long now) {
-        boolean isKnown = lease.holder().equals(token) ? holds(now)
+        boolean isKnown = lease.holder().equals(token)
+                ? holds(now)
                 : isHolderAlive && now - changedAt < TimeUnit.MILLISECONDS.toNanos(lease.millis());
         return isKnown ? Optional.of(lease.holder()) : Optional.empty();
     }

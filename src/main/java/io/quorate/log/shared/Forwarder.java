@@ -1,17 +1,17 @@
 package io.quorate.log.shared;
 
-import io.quorate.raft.actor.wire.BinaryIn;
-import io.quorate.raft.actor.wire.BinaryOut;
-import io.quorate.statemachine.Change;
-import io.quorate.log.ChangeBatch;
-import io.quorate.journal.store.Encoded;
-import java.util.List;
-import java.util.Optional;
-import io.quorate.raft.core.log.RequestId;
 import io.quorate.journal.shared.RequestTable;
 import io.quorate.journal.shared.SharedStore;
-import io.quorate.statemachine.StateCodec;
+import io.quorate.journal.store.Encoded;
+import io.quorate.log.ChangeBatch;
 import io.quorate.log.shared.ProposalQueue.Proposal;
+import io.quorate.raft.actor.wire.BinaryIn;
+import io.quorate.raft.actor.wire.BinaryOut;
+import io.quorate.raft.core.log.RequestId;
+import io.quorate.statemachine.Change;
+import io.quorate.statemachine.StateCodec;
+import java.util.List;
+import java.util.Optional;
 
 /** Sends a follower's requests to the leader through the backend, one at a time. For the log's thread. */
 final class Forwarder {
@@ -41,7 +41,8 @@ final class Forwarder {
         sent = queue.take(leaderEpoch);
         if (!sent.isEmpty()) {
             BinaryOut out = new BinaryOut(256).putInt(sent.size());
-            sent.forEach(proposal -> out.putBytes(proposal.valid().encoded()).putOptional(proposal.request().map(RequestId::text), BinaryOut::putText));
+            sent.forEach(proposal -> out.putBytes(proposal.valid().encoded())
+                    .putOptional(proposal.request().map(RequestId::text), BinaryOut::putText));
             send(leaderEpoch, CHANGES, out);
         }
     }
@@ -53,7 +54,8 @@ final class Forwarder {
     private void send(long leaderEpoch, String kind, BinaryOut content) {
         epoch = leaderEpoch;
         isWaiting = true;
-        RequestTable.send(store, new RequestTable.Request(token, ++number, epoch, new Encoded(0, kind, content.toArray())));
+        RequestTable.send(
+                store, new RequestTable.Request(token, ++number, epoch, new Encoded(0, kind, content.toArray())));
     }
 
     /**
@@ -65,7 +67,8 @@ final class Forwarder {
         if (!isWaiting) {
             return Optional.empty();
         }
-        Optional<RequestTable.Reply> reply = store.run(session -> RequestTable.reply(session, token)).filter(row -> row.number() == number);
+        Optional<RequestTable.Reply> reply =
+                store.run(session -> RequestTable.reply(session, token)).filter(row -> row.number() == number);
         if (reply.isEmpty()) {
             abandon(new IllegalStateException("the request is no longer in journal_request"));
         } else if (reply.get().result().isEmpty() && knownEpoch != epoch) {
@@ -93,7 +96,9 @@ final class Forwarder {
 
     /** On the leader: the successor that a request asks for. */
     static Optional<String> successorIn(RequestTable.Request request) {
-        return request.content().manifest().equals(TRANSFER) ? Optional.of(new BinaryIn(request.content().bytes()).getText()) : Optional.empty();
+        return request.content().manifest().equals(TRANSFER)
+                ? Optional.of(new BinaryIn(request.content().bytes()).getText())
+                : Optional.empty();
     }
 
     /** On the leader: adds a request's changes to the batch, and returns the reply. */

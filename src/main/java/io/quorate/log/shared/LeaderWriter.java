@@ -1,18 +1,18 @@
 package io.quorate.log.shared;
 
-import io.quorate.raft.core.log.Bytes;
-import io.quorate.log.ChangeBatch;
-import io.quorate.journal.store.EventRow;
-import java.time.InstantSource;
-import io.quorate.journal.store.JournalException;
 import io.quorate.journal.shared.Lease;
 import io.quorate.journal.shared.LeaseTable;
-import java.util.List;
-import java.util.Optional;
 import io.quorate.journal.shared.RequestTable;
 import io.quorate.journal.shared.SharedJournal;
 import io.quorate.journal.shared.SharedStore;
+import io.quorate.journal.store.EventRow;
+import io.quorate.journal.store.JournalException;
+import io.quorate.log.ChangeBatch;
 import io.quorate.log.shared.ProposalQueue.Proposal;
+import io.quorate.raft.core.log.Bytes;
+import java.time.InstantSource;
+import java.util.List;
+import java.util.Optional;
 
 /** The transactions of the lease holder. For the log's thread. */
 final class LeaderWriter {
@@ -66,7 +66,9 @@ final class LeaderWriter {
     void serve() {
         long epoch = election.lease().epoch();
         List<RequestTable.Request> requests = store.run(session -> RequestTable.unanswered(session, epoch));
-        Optional<String> successor = requests.stream().flatMap(request -> Forwarder.successorIn(request).stream()).findFirst();
+        Optional<String> successor = requests.stream()
+                .flatMap(request -> Forwarder.successorIn(request).stream())
+                .findFirst();
         if (successor.isPresent()) {
             release(successor.get());
             return;
@@ -94,8 +96,12 @@ final class LeaderWriter {
     private boolean commit(long epoch, List<Proposal> own, List<RequestTable.Request> requests) {
         long nowMillis = clock.millis();
         ChangeBatch batch = new ChangeBatch(applied.kept(), nowMillis);
-        List<Bytes> results = own.stream().map(proposal -> batch.add(proposal.valid().change(), proposal.request())).toList();
-        List<byte[]> replies = requests.stream().map(request -> Forwarder.apply(request, batch)).toList();
+        List<Bytes> results = own.stream()
+                .map(proposal -> batch.add(proposal.valid().change(), proposal.request()))
+                .toList();
+        List<byte[]> replies = requests.stream()
+                .map(request -> Forwarder.apply(request, batch))
+                .toList();
         List<EventRow> rows = applied.rowsFor(batch.events(), epoch, nowMillis);
         Lease next = election.lease().renewed(applied.position().after(rows));
         long sentAt = System.nanoTime();

@@ -1,14 +1,14 @@
 package io.quorate.log.shared;
 
 import io.quorate.journal.shared.NodeTable;
-import java.util.Comparator;
-import java.time.Duration;
-import java.util.List;
-import java.util.Optional;
-import io.quorate.journal.shared.SharedStore;
-import java.util.stream.Stream;
 import io.quorate.journal.shared.NodeTable.Heartbeat;
 import io.quorate.journal.shared.NodeTable.Identity;
+import io.quorate.journal.shared.SharedStore;
+import java.time.Duration;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.Stream;
 
 /** The processes on the backend, as last read. The log's thread refreshes; any thread may read. */
 final class NodeRegistry {
@@ -32,13 +32,18 @@ final class NodeRegistry {
 
     /** Removes a process that has been down for long, or was restarted. */
     void removeObsolete(SharedStore store) {
-        all.stream().filter(row -> !row.isActive() && (row.age().compareTo(FORGET_AFTER) > 0 || isReplaced(row)))
-                .findFirst().ifPresent(row -> NodeTable.remove(store, row.node().token()));
+        all.stream()
+                .filter(row -> !row.isActive() && (row.age().compareTo(FORGET_AFTER) > 0 || isReplaced(row)))
+                .findFirst()
+                .ifPresent(row -> NodeTable.remove(store, row.node().token()));
     }
 
     private boolean isReplaced(Heartbeat row) {
-        return !row.node().equals(self) && all.stream().anyMatch(other -> other.age().compareTo(row.age()) < 0
-                && other.node().name().equals(row.node().name()) && other.node().uri().equals(row.node().uri()));
+        return !row.node().equals(self)
+                && all.stream()
+                        .anyMatch(other -> other.age().compareTo(row.age()) < 0
+                                && other.node().name().equals(row.node().name())
+                                && other.node().uri().equals(row.node().uri()));
     }
 
     List<Heartbeat> members() {
@@ -47,11 +52,17 @@ final class NodeRegistry {
 
     /** The most recently heard first. */
     Stream<Identity> active() {
-        return members().stream().filter(Heartbeat::isActive).sorted(Comparator.comparing(Heartbeat::age)).map(Heartbeat::node);
+        return members().stream()
+                .filter(Heartbeat::isActive)
+                .sorted(Comparator.comparing(Heartbeat::age))
+                .map(Heartbeat::node);
     }
 
     Optional<Identity> byToken(String token) {
-        return all.stream().map(Heartbeat::node).filter(node -> node.token().equals(token)).findFirst();
+        return all.stream()
+                .map(Heartbeat::node)
+                .filter(node -> node.token().equals(token))
+                .findFirst();
     }
 
     String nameOf(String token) {

@@ -1,22 +1,23 @@
 package io.quorate.log.shared;
 
-import java.util.ArrayList;
-import java.util.concurrent.atomic.AtomicBoolean;
+import io.quorate.log.LogUnavailable;
+import io.quorate.log.OutcomeUnknown;
+import io.quorate.log.ValidatedChange;
 import io.quorate.raft.core.log.Bytes;
+import io.quorate.raft.core.log.RequestId;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Deque;
+import java.util.List;
+import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentLinkedDeque;
-import java.util.Deque;
-import java.time.Duration;
-import java.util.List;
-import io.quorate.log.LogUnavailable;
-import java.util.Optional;
-import java.util.OptionalLong;
-import io.quorate.log.OutcomeUnknown;
-import io.quorate.raft.core.log.RequestId;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
-import io.quorate.log.ValidatedChange;
+import java.util.concurrent.atomic.AtomicBoolean;
+
 /** This node's proposals, in order. Any thread may add; the log's thread takes. */
 final class ProposalQueue {
 
@@ -29,19 +30,27 @@ final class ProposalQueue {
      * @param epoch set if this node proposed as the leader; the change is then written in that epoch or not at all
      * @param isTaken set while the change may be reaching the backend, and by the timeout
      */
-    record Proposal(ValidatedChange valid, Optional<RequestId> request, OptionalLong epoch, AtomicBoolean isTaken, CompletableFuture<Bytes> result) {}
+    record Proposal(
+            ValidatedChange valid,
+            Optional<RequestId> request,
+            OptionalLong epoch,
+            AtomicBoolean isTaken,
+            CompletableFuture<Bytes> result) {}
 
     private final Deque<Proposal> waiting = new ConcurrentLinkedDeque<>();
 
     CompletionStage<Bytes> add(ValidatedChange valid, Optional<RequestId> request, OptionalLong epoch) {
         Proposal proposal = new Proposal(valid, request, epoch, new AtomicBoolean(), new CompletableFuture<>());
         waiting.add(proposal);
-        return proposal.result().orTimeout(TIMEOUT.toMillis(), TimeUnit.MILLISECONDS)
-                .exceptionallyCompose(failure -> CompletableFuture.failedFuture(failure instanceof TimeoutException ? timedOut(proposal, failure) : failure));
+        return proposal.result()
+                .orTimeout(TIMEOUT.toMillis(), TimeUnit.MILLISECONDS)
+                .exceptionallyCompose(failure -> CompletableFuture.failedFuture(
+                        failure instanceof TimeoutException ? timedOut(proposal, failure) : failure));
     }
 
     private RuntimeException timedOut(Proposal proposal, Throwable timeout) {
-        String message = "the change was not committed within " + TIMEOUT.toSeconds() + " s; check the backend database and the leader";
+        String message = "the change was not committed within " + TIMEOUT.toSeconds()
+                + " s; check the backend database and the leader";
         waiting.removeIf(queued -> queued.result().isDone());
         return proposal.isTaken().getAndSet(true) ? new OutcomeUnknown(message, timeout) : new LogUnavailable(message);
     }
@@ -57,7 +66,9 @@ final class ProposalQueue {
                 break;
             }
             if (next.epoch().orElse(epoch) != epoch) {
-                next.result().completeExceptionally(new LogUnavailable("leadership changed before the change was written; retry"));
+                next.result()
+                        .completeExceptionally(
+                                new LogUnavailable("leadership changed before the change was written; retry"));
             } else if (!next.result().isDone() && !next.isTaken().getAndSet(true)) {
                 batch.add(next);
             }
@@ -75,8 +86,9 @@ final class ProposalQueue {
 
     /** For a batch that may have been written. */
     static void abandon(List<Proposal> batch, RuntimeException cause) {
-        batch.forEach(proposal -> proposal.result().completeExceptionally(
-                new OutcomeUnknown("the backend did not confirm the change: " + cause.getMessage(), cause)));
+        batch.forEach(proposal -> proposal.result()
+                .completeExceptionally(
+                        new OutcomeUnknown("the backend did not confirm the change: " + cause.getMessage(), cause)));
     }
 
     void rejectAll(String reason) {

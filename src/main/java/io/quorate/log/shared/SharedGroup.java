@@ -1,22 +1,22 @@
 package io.quorate.log.shared;
 
+import io.quorate.journal.shared.Lease;
 import io.quorate.journal.shared.NodeTable;
-import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionStage;
-import java.time.Duration;
+import io.quorate.journal.shared.NodeTable.Identity;
 import io.quorate.log.Group;
 import io.quorate.log.GroupStatus;
-import io.quorate.journal.shared.Lease;
 import io.quorate.log.LogUnavailable;
+import io.quorate.log.OutcomeUnknown;
+import java.time.Duration;
 import java.util.Map;
 import java.util.Optional;
-import io.quorate.log.OutcomeUnknown;
-import java.util.stream.Stream;
-import java.util.function.Supplier;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
-import io.quorate.journal.shared.NodeTable.Identity;
+import java.util.stream.Stream;
 
 /** The nodes of a shared backend. They join by connecting, so there is no membership to change. */
 final class SharedGroup implements Group {
@@ -38,18 +38,48 @@ final class SharedGroup implements Group {
         Lease lease = loop.election.lease();
         boolean holds = loop.election.holds(now);
         Optional<Identity> leader = loop.election.leader(now).flatMap(loop.nodes::byToken);
-        return new GroupStatus(Optional.empty(), loop.nodes.self().name(), holds ? "Leader" : "Follower", lease.epoch(),
-                leader.map(Identity::name), leader.flatMap(SharedGroup::uri), leader.isPresent() && loop.trouble().isEmpty(),
+        return new GroupStatus(
+                Optional.empty(),
+                loop.nodes.self().name(),
+                holds ? "Leader" : "Follower",
+                lease.epoch(),
+                leader.map(Identity::name),
+                leader.flatMap(SharedGroup::uri),
+                leader.isPresent() && loop.trouble().isEmpty(),
                 loop.nodes.members().stream().map(row -> member(row, leader)).toList(),
-                0, 0, lease.end().index(), lease.epoch(), lease.end().index(), loop.applied.position().index(), loop.snapshotIndex(), 0,
-                leader.map(known -> holds ? Duration.ZERO : loop.election.sinceChange(now)), loop.queue.size(), Optional.empty(), Optional.empty());
+                0,
+                0,
+                lease.end().index(),
+                lease.epoch(),
+                lease.end().index(),
+                loop.applied.position().index(),
+                loop.snapshotIndex(),
+                0,
+                leader.map(known -> holds ? Duration.ZERO : loop.election.sinceChange(now)),
+                loop.queue.size(),
+                Optional.empty(),
+                Optional.empty());
     }
 
     private static GroupStatus.MemberStatus member(NodeTable.Heartbeat row, Optional<Identity> leader) {
         Identity node = row.node();
-        return new GroupStatus.MemberStatus(node.name(), node.name(), uri(node), true, true, row.isActive(), Optional.of(row.age()),
-                Optional.of(row.appliedIndex()), 0,
-                Map.of("version", node.version(), "token", node.token(), "leader", Boolean.toString(leader.equals(Optional.of(node)))));
+        return new GroupStatus.MemberStatus(
+                node.name(),
+                node.name(),
+                uri(node),
+                true,
+                true,
+                row.isActive(),
+                Optional.of(row.age()),
+                Optional.of(row.appliedIndex()),
+                0,
+                Map.of(
+                        "version",
+                        node.version(),
+                        "token",
+                        node.token(),
+                        "leader",
+                        Boolean.toString(leader.equals(Optional.of(node)))));
     }
 
     private static Optional<String> uri(Identity node) {
@@ -63,7 +93,8 @@ final class SharedGroup implements Group {
 
     @Override
     public CompletionStage<Void> readBarrier() {
-        return whileHealthy(loop::nextRead, timeout -> new LogUnavailable("the backend database did not answer in time"));
+        return whileHealthy(
+                loop::nextRead, timeout -> new LogUnavailable("the backend database did not answer in time"));
     }
 
     /** Nodes on one host may have the same name; this node's name always means this node. */
@@ -72,22 +103,29 @@ final class SharedGroup implements Group {
         Identity self = loop.nodes.self();
         String holder = loop.election.lease().holder();
         Optional<Identity> successor = Stream.concat(Stream.of(self), loop.nodes.active())
-                .filter(node -> to.map(node.name()::equals).orElseGet(() -> !node.token().equals(holder))).findFirst();
+                .filter(node -> to.map(node.name()::equals)
+                        .orElseGet(() -> !node.token().equals(holder)))
+                .findFirst();
         if (successor.isEmpty() && to.isPresent()) {
             return CompletableFuture.failedFuture(new IllegalArgumentException("no active node is called " + to.get()));
         }
         Identity next = successor.orElse(self);
-        return whileHealthy(() -> loop.transferTo(next.token()),
-                timeout -> new OutcomeUnknown("node " + next.name() + " has not taken the lease yet", timeout)).thenApply(done -> next.name());
+        return whileHealthy(
+                        () -> loop.transferTo(next.token()),
+                        timeout -> new OutcomeUnknown("node " + next.name() + " has not taken the lease yet", timeout))
+                .thenApply(done -> next.name());
     }
 
-    private CompletionStage<Void> whileHealthy(Supplier<CompletableFuture<Void>> work, UnaryOperator<Throwable> onTimeout) {
+    private CompletionStage<Void> whileHealthy(
+            Supplier<CompletableFuture<Void>> work, UnaryOperator<Throwable> onTimeout) {
         Optional<String> trouble = loop.trouble();
         if (trouble.isPresent()) {
             return CompletableFuture.failedFuture(new LogUnavailable(trouble.get()));
         }
-        return work.get().orTimeout(ProposalQueue.TIMEOUT.toMillis(), TimeUnit.MILLISECONDS)
-                .exceptionallyCompose(failure -> CompletableFuture.failedFuture(failure instanceof TimeoutException ? onTimeout.apply(failure) : failure));
+        return work.get()
+                .orTimeout(ProposalQueue.TIMEOUT.toMillis(), TimeUnit.MILLISECONDS)
+                .exceptionallyCompose(failure -> CompletableFuture.failedFuture(
+                        failure instanceof TimeoutException ? onTimeout.apply(failure) : failure));
     }
 
     @Override
@@ -116,6 +154,7 @@ final class SharedGroup implements Group {
     }
 
     private static <T> CompletionStage<T> needsRaft() {
-        return CompletableFuture.failedFuture(new IllegalArgumentException("this request needs Raft; nodes of a shared backend join and leave by starting and stopping"));
+        return CompletableFuture.failedFuture(new IllegalArgumentException(
+                "this request needs Raft; nodes of a shared backend join and leave by starting and stopping"));
     }
 }

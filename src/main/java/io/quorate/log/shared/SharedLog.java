@@ -1,34 +1,35 @@
 package io.quorate.log.shared;
 
-import io.quorate.raft.core.log.Bytes;
-import io.quorate.statemachine.Change;
-import io.quorate.log.ChangeRejected;
-import io.quorate.statemachine.ClusterState;
-import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionStage;
-import java.util.function.Consumer;
-import java.util.concurrent.CopyOnWriteArrayList;
-import java.time.Duration;
-import io.quorate.statemachine.Formats;
-import io.quorate.log.Group;
-import java.time.InstantSource;
-import io.quorate.log.Leadership;
-import java.util.List;
-import io.quorate.log.LogUnavailable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 import io.quorate.journal.shared.NodeTable;
-import java.util.Optional;
-import java.util.OptionalLong;
-import io.quorate.statemachine.Outcome;
+import io.quorate.journal.shared.SharedStore;
+import io.quorate.journal.store.StoreSettings;
+import io.quorate.log.ChangeRejected;
+import io.quorate.log.Group;
+import io.quorate.log.Leadership;
+import io.quorate.log.LogUnavailable;
 import io.quorate.log.ProposalPipeline;
 import io.quorate.log.ReplicatedLog;
-import io.quorate.raft.core.log.RequestId;
-import io.quorate.journal.shared.SharedStore;
 import io.quorate.log.StoreQuota;
-import io.quorate.journal.store.StoreSettings;
 import io.quorate.log.Unfailing;
 import io.quorate.log.ValidatedChange;
+import io.quorate.raft.core.log.Bytes;
+import io.quorate.raft.core.log.RequestId;
+import io.quorate.statemachine.Change;
+import io.quorate.statemachine.ClusterState;
+import io.quorate.statemachine.Formats;
+import io.quorate.statemachine.Outcome;
+import java.time.Duration;
+import java.time.InstantSource;
+import java.util.List;
+import java.util.Optional;
+import java.util.OptionalLong;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.function.Consumer;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
 /**
  * The log of nodes that share a MySQL backend. The holder of a lease appends; the others read the entries and send their
  * proposals through the backend. See docs/internals/adr/0012-shared-backend.md.
@@ -49,7 +50,12 @@ public final class SharedLog implements ReplicatedLog {
     private final List<Consumer<Leadership>> onLeadership = new CopyOnWriteArrayList<>();
     private final List<Consumer<Rewind>> onRewind = new CopyOnWriteArrayList<>();
 
-    public SharedLog(StoreSettings.Mysql backend, NodeTable.Identity self, Duration lease, StoreQuota quota, InstantSource clock) {
+    public SharedLog(
+            StoreSettings.Mysql backend,
+            NodeTable.Identity self,
+            Duration lease,
+            StoreQuota quota,
+            InstantSource clock) {
         this.store = new SharedStore(backend, lease);
         this.loop = new BackendLoop(store, self, lease, clock, new Notifier());
         this.pipeline = new ProposalPipeline(this, this::commit, () -> quota, clock);
@@ -111,11 +117,15 @@ public final class SharedLog implements ReplicatedLog {
 
     private CompletionStage<Bytes> commit(ValidatedChange valid, Optional<RequestId> request) {
         if (valid.encoded().size() > store.largestPayload()) {
-            throw new ChangeRejected(ChangeRejected.Reason.TOO_LARGE, "the change takes " + valid.encoded().size() + " bytes and the backend accepts "
-                    + store.largestPayload() + "; split it, or raise max_allowed_packet and MySQLOrchestratorMaxAllowedPacket");
+            throw new ChangeRejected(
+                    ChangeRejected.Reason.TOO_LARGE,
+                    "the change takes " + valid.encoded().size() + " bytes and the backend accepts "
+                            + store.largestPayload()
+                            + "; split it, or raise max_allowed_packet and MySQLOrchestratorMaxAllowedPacket");
         }
         if (!supports(valid.change().format())) {
-            return CompletableFuture.failedFuture(new LogUnavailable("this change needs log format " + valid.change().format() + "; upgrade all nodes first"));
+            return CompletableFuture.failedFuture(new LogUnavailable(
+                    "this change needs log format " + valid.change().format() + "; upgrade all nodes first"));
         }
         OptionalLong epoch = loop.election.ownEpoch(System.nanoTime());
         Optional<String> trouble = trouble();
@@ -181,7 +191,10 @@ public final class SharedLog implements ReplicatedLog {
             Leadership now = new Leadership(loop.election.holds(System.nanoTime()), seen.epoch(), seen.leader());
             if (!now.equals(announced)) {
                 announced = now;
-                LOG.info("Leader of epoch {}: {}", now.epoch(), now.isLeader() ? "this node" : now.leader().orElse("none"));
+                LOG.info(
+                        "Leader of epoch {}: {}",
+                        now.epoch(),
+                        now.isLeader() ? "this node" : now.leader().orElse("none"));
                 onLeadership.forEach(listener -> listener.accept(now));
             }
         }

@@ -1,23 +1,24 @@
 package io.quorate.log.shared;
 
-import java.util.concurrent.ArrayBlockingQueue;
-import java.util.ArrayList;
-import java.util.Arrays;
-import java.util.concurrent.BlockingQueue;
-import java.io.BufferedOutputStream;
-import io.quorate.journal.store.Checksum;
-import java.util.concurrent.CompletableFuture;
-import java.io.IOException;
-import java.io.InterruptedIOException;
-import io.quorate.log.Kept;
-import java.util.List;
-import java.util.Optional;
-import java.io.OutputStream;
-import io.quorate.journal.shared.SharedJournal;
 import io.quorate.journal.SnapshotEncoding;
+import io.quorate.journal.shared.SharedJournal;
+import io.quorate.journal.store.Checksum;
 import io.quorate.journal.store.SnapshotRow;
 import io.quorate.journal.store.SnapshotTable;
+import io.quorate.log.Kept;
+import java.io.BufferedOutputStream;
+import java.io.IOException;
+import java.io.InterruptedIOException;
+import java.io.OutputStream;
 import java.io.UncheckedIOException;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.ArrayBlockingQueue;
+import java.util.concurrent.BlockingQueue;
+import java.util.concurrent.CompletableFuture;
+
 /** Encodes a snapshot on its own thread, a few chunks ahead of the reader, so that a large state delays no lease renewal. */
 final class SnapshotStream {
 
@@ -31,7 +32,13 @@ final class SnapshotStream {
     private volatile boolean isCancelled;
 
     SnapshotStream(Kept state, long index, long nowMillis) {
-        row = new SnapshotRow(SharedJournal.STREAM, index, nowMillis, AppliedLog.SERIALIZER.identifier(), AppliedLog.SERIALIZER.manifest(state), Optional.empty());
+        row = new SnapshotRow(
+                SharedJournal.STREAM,
+                index,
+                nowMillis,
+                AppliedLog.SERIALIZER.identifier(),
+                AppliedLog.SERIALIZER.manifest(state),
+                Optional.empty());
         summary = CompletableFuture.supplyAsync(() -> encode(state.encoding()), task -> {
             Thread thread = new Thread(task, "snapshot-encoder");
             thread.setDaemon(true);

@@ -1,16 +1,17 @@
 package io.quorate.publishing.external;
 
-import java.util.ArrayList;
 import io.quorate.statemachine.Change;
-import java.util.HexFormat;
 import io.quorate.statemachine.KeyValueChange;
 import io.quorate.statemachine.KeyValues;
+import java.security.SecureRandom;
+import java.util.ArrayList;
+import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
-import java.security.SecureRandom;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
+
 /** Lets publishing continue after the log went backwards. */
 public final class PublicationReset {
 
@@ -28,15 +29,20 @@ public final class PublicationReset {
         List<Change> changes = new ArrayList<>();
         for (String key : now.withPrefix(prefix).keySet()) {
             if (!before.get(key).equals(now.get(key))) {
-                changes.add(new KeyValueChange.WriteKeyValues(unchanged(key, now), new TreeMap<>(), new TreeSet<>(Set.of(key))));
+                changes.add(new KeyValueChange.WriteKeyValues(
+                        unchanged(key, now), new TreeMap<>(), new TreeSet<>(Set.of(key))));
             }
         }
         String series = HexFormat.of().toHexDigits(new SecureRandom().nextInt());
-        changes.add(new KeyValueChange.WriteKeyValues(unchanged(StoredPrimaries.SERIES_KEY, now), new TreeMap<>(Map.of(StoredPrimaries.SERIES_KEY, series)), new TreeSet<>()));
+        changes.add(new KeyValueChange.WriteKeyValues(
+                unchanged(StoredPrimaries.SERIES_KEY, now),
+                new TreeMap<>(Map.of(StoredPrimaries.SERIES_KEY, series)),
+                new TreeSet<>()));
         return changes;
     }
 
     private static List<KeyValueChange.Condition> unchanged(String key, KeyValues store) {
-        return List.of(KeyValueChange.Condition.version(key, store.entry(key).map(KeyValues.Entry::version).orElse(0L)));
+        return List.of(KeyValueChange.Condition.version(
+                key, store.entry(key).map(KeyValues.Entry::version).orElse(0L)));
     }
 }

@@ -93,7 +93,8 @@ final class Promotability {
         constraints.ignoredHosts().stream()
                 .filter(p -> p.mayBeFoundIn(contender.key().toString()))
                 .findFirst()
-.ifPresent(p -> found.add(Objection.firm("it matches " + constraints.decider(RecoveryKeys.PROMOTION_IGNORE_HOSTNAME_FILTERS) + " (" + p + ")")));
+                .ifPresent(p -> found.add(Objection.firm("it matches "
+                        + constraints.decider(RecoveryKeys.PROMOTION_IGNORE_HOSTNAME_FILTERS) + " (" + p + ")")));
         if (contender.instance().isBinlogServer()) {
             found.add(Objection.firm("it is a binlog server"));
         }

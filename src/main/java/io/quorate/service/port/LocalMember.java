@@ -14,6 +14,8 @@ import javax.net.ssl.SSLContext;
  */
 public record LocalMember(Group group, String bind, String advertise, int defaultPort, Optional<SSLContext> tls) {
 
-/** False on a shared backend. */
-public boolean isRaft() { return group.isRaft(); }
+    /** False on a shared backend. */
+    public boolean isRaft() {
+        return group.isRaft();
+    }
 }

@@ -1,27 +1,28 @@
 package io.quorate.app.log;
 
-import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static io.quorate.log.ReplicatedLogContract.until;
 import static org.assertj.core.api.Assertions.assertThat;
-import io.quorate.sandbox.FreePort;
-import java.util.HashMap;
-import java.io.IOException;
-import java.util.List;
-import io.quorate.app.LocalNode;
-import java.util.Map;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
 import com.fasterxml.jackson.databind.ObjectMapper;
+import io.quorate.app.LocalNode;
 import io.quorate.app.Operator;
-import java.nio.file.Path;
+import io.quorate.cluster.Certificates;
+import io.quorate.log.shared.SharedLogs;
+import io.quorate.sandbox.FreePort;
 import io.quorate.sandbox.SandboxServer;
 import io.quorate.sandbox.ServerDistribution;
 import io.quorate.sandbox.ServerSpec;
-import java.util.Set;
-import io.quorate.log.shared.SharedLogs;
-import org.junit.jupiter.api.Tag;
-import org.junit.jupiter.api.io.TempDir;
-import org.junit.jupiter.api.Test;
 import io.quorate.sandbox.TestServers;
-import static io.quorate.log.ReplicatedLogContract.until;
-import io.quorate.cluster.Certificates;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 
 /** Whole nodes that start from the sample configurations, with local addresses and the backend keys. */
 class BackendSettingsIT {
@@ -33,7 +34,9 @@ class BackendSettingsIT {
     private Path folder;
 
     private LocalNode sample(String name, Map<String, ?> overrides) throws IOException {
-        Map<String, Object> settings = new ObjectMapper().readerForMapOf(Object.class).readValue(Path.of("conf", "quorate-" + name + ".conf.json").toFile());
+        Map<String, Object> settings = new ObjectMapper()
+                .readerForMapOf(Object.class)
+                .readValue(Path.of("conf", "quorate-" + name + ".conf.json").toFile());
         settings.keySet().removeAll(Set.of("MySQLTopologyPassword", "SQLite3DataFile", "ListenAddress"));
         settings.putAll(overrides);
         return LocalNode.watching(List.of(), settings);
@@ -41,8 +44,15 @@ class BackendSettingsIT {
 
     private LocalNode onMysql(Map<String, ?> overrides) throws IOException {
         SharedLogs.grant(server::execute, schema);
-        Map<String, Object> settings = new HashMap<>(Map.of("MySQLOrchestratorPort", server.port(), "MySQLOrchestratorDatabase", schema,
-                "MySQLOrchestratorPassword", SharedLogs.PASSWORD, "BackendAllowUnsafeDurability", true));
+        Map<String, Object> settings = new HashMap<>(Map.of(
+                "MySQLOrchestratorPort",
+                server.port(),
+                "MySQLOrchestratorDatabase",
+                schema,
+                "MySQLOrchestratorPassword",
+                SharedLogs.PASSWORD,
+                "BackendAllowUnsafeDurability",
+                true));
         settings.putAll(overrides);
         return sample("semi-ha", settings);
     }
@@ -64,7 +74,13 @@ class BackendSettingsIT {
 
     @Test
     void singleAndSharedModeOpenEachOthersJournal() throws IOException {
-        try (LocalNode node = onMysql(Map.of("LogMode", "single", "MySQLOrchestratorMaxPoolConnections", 3, "MySQLOrchestratorMaxAllowedPacket", 1))) {
+        try (LocalNode node = onMysql(Map.of(
+                "LogMode",
+                "single",
+                "MySQLOrchestratorMaxPoolConnections",
+                3,
+                "MySQLOrchestratorMaxAllowedPacket",
+                1))) {
             leading(node).command("disable-global-recoveries");
             node.restart(Map.of("LogMode", "auto", "SkipOrchestratorDatabaseUpdate", true));
             assertThat(recoveries(node)).isEqualTo("disabled");
@@ -79,8 +95,11 @@ class BackendSettingsIT {
 
     @Test
     void aRefusalNamesItsKey() throws IOException {
-        for (Map.Entry<String, ?> setting : List.of(Map.entry("SkipOrchestratorDatabaseUpdate", true), Map.entry("BackendAllowUnsafeDurability", false),
-                Map.entry("PanicIfDifferentDatabaseDeploy", true), Map.entry("MySQLOrchestratorDatabase", ""))) {
+        for (Map.Entry<String, ?> setting : List.of(
+                Map.entry("SkipOrchestratorDatabaseUpdate", true),
+                Map.entry("BackendAllowUnsafeDurability", false),
+                Map.entry("PanicIfDifferentDatabaseDeploy", true),
+                Map.entry("MySQLOrchestratorDatabase", ""))) {
             assertRefused(Map.ofEntries(setting), setting.getKey());
         }
     }
@@ -89,9 +108,14 @@ class BackendSettingsIT {
     void lostEntriesAreAudited() throws IOException {
         try (LocalNode node = onMysql(Map.of())) {
             leading(node).command("disable-global-recoveries");
-            server.execute("START TRANSACTION", "UPDATE " + schema + ".journal_lease SET version = -1, log_hash = 0", "DELETE FROM " + schema + ".journal_event",
-                    "UPDATE " + schema + ".journal_stream SET highest_nr = 0", "COMMIT");
-            until(() -> node.operator().read("audit").findValuesAsText("AuditType").contains("backend-rewound"));
+            server.execute(
+                    "START TRANSACTION",
+                    "UPDATE " + schema + ".journal_lease SET version = -1, log_hash = 0",
+                    "DELETE FROM " + schema + ".journal_event",
+                    "UPDATE " + schema + ".journal_stream SET highest_nr = 0",
+                    "COMMIT");
+            until(() ->
+                    node.operator().read("audit").findValuesAsText("AuditType").contains("backend-rewound"));
             assertThat(recoveries(node)).isEqualTo("enabled");
         }
     }
@@ -113,7 +137,8 @@ class BackendSettingsIT {
     @Test
     void theRaftSampleStarts() throws IOException {
         String address = "127.0.0.1:" + FreePort.take();
-        try (LocalNode node = sample("raft", Map.of("RaftDataDir", folder.toString(), "RaftBind", address, "RaftNodes", List.of(address)))) {
+        try (LocalNode node = sample(
+                "raft", Map.of("RaftDataDir", folder.toString(), "RaftBind", address, "RaftNodes", List.of(address)))) {
             assertThat(leading(node).read("raft-state").asText()).isEqualTo("Leader");
         }
     }
@@ -125,13 +150,21 @@ class BackendSettingsIT {
         certificates.authority("ca");
         Certificates.Issued own = certificates.certificate("ca", "server", "IP:127.0.0.1");
         Certificates.Issued client = certificates.certificate("ca", "client", "DNS:client");
-        try (SandboxServer secured = TestServers.sandbox().start(ServerSpec.of(ServerDistribution.MYSQL_8_0).with("ssl-ca=" + own.authority(), "ssl-cert=" + own.chain(), "ssl-key=" + own.key()))) {
+        try (SandboxServer secured = TestServers.sandbox()
+                .start(ServerSpec.of(ServerDistribution.MYSQL_8_0)
+                        .with("ssl-ca=" + own.authority(), "ssl-cert=" + own.chain(), "ssl-key=" + own.key()))) {
             server = secured;
             SharedLogs.grant(server::execute, schema);
-            server.execute("ALTER USER " + SharedLogs.USER + " REQUIRE X509", "GRANT SUPER ON *.* TO " + SharedLogs.USER);
+            server.execute(
+                    "ALTER USER " + SharedLogs.USER + " REQUIRE X509", "GRANT SUPER ON *.* TO " + SharedLogs.USER);
             assertRefused(Map.of(), "1045");
-            Map<String, Object> tls = new HashMap<>(Map.of("MySQLOrchestratorUseMutualTLS", true, "MySQLOrchestratorSSLCertFile", client.chain().toString(),
-                    "MySQLOrchestratorSSLPrivateKeyFile", client.key().toString()));
+            Map<String, Object> tls = new HashMap<>(Map.of(
+                    "MySQLOrchestratorUseMutualTLS",
+                    true,
+                    "MySQLOrchestratorSSLCertFile",
+                    client.chain().toString(),
+                    "MySQLOrchestratorSSLPrivateKeyFile",
+                    client.key().toString()));
             assertRefused(tls, "MySQLOrchestratorSSL");
             tls.put("MySQLOrchestratorSSLCAFile", own.authority().toString());
             try (LocalNode node = onMysql(tls)) {

@@ -4,6 +4,7 @@ import io.quorate.model.Instance;
 import io.quorate.model.Observation;
 import io.quorate.model.Place;
 import io.quorate.model.ReplicationLag;
+import io.quorate.model.ScheduledEvents;
 import io.quorate.model.Topology;
 import io.quorate.readmodel.SampleServers;
 import java.util.List;
@@ -70,7 +71,8 @@ public final class SampleFleet implements AutoCloseable {
                 s.clusterDomain(),
                 s.usesPseudoGtid(),
                 s.replicationCredentialsAvailable(),
-                s.hindrances());
+                s.hindrances(),
+                ScheduledEvents.NONE);
     }
 
     @Override

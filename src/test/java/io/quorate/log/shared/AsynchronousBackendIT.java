@@ -1,23 +1,22 @@
 package io.quorate.log.shared;
 
+import static io.quorate.log.ReplicatedLogContract.until;
 import static org.assertj.core.api.Assertions.assertThat;
-import java.time.Duration;
-import java.io.IOException;
-import io.quorate.statemachine.KeyValues;
-import java.util.List;
-import java.nio.file.Path;
+
 import io.quorate.sandbox.ReplicationLink;
 import io.quorate.sandbox.SandboxServer;
 import io.quorate.sandbox.SandboxTopology;
 import io.quorate.sandbox.ServerDistribution;
+import io.quorate.sandbox.TestServers;
+import io.quorate.statemachine.KeyValues;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
-import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.api.Test;
-import io.quorate.sandbox.TestServers;
-import static io.quorate.log.ReplicatedLogContract.join;
-import static io.quorate.log.ReplicatedLogContract.put;
-import static io.quorate.log.ReplicatedLogContract.until;
+import org.junit.jupiter.api.io.TempDir;
 
 @Tag("long")
 class AsynchronousBackendIT {
@@ -28,12 +27,17 @@ class AsynchronousBackendIT {
     private Path folder;
 
     private static SandboxTopology pair(String format) {
-        return TestServers.topology(ServerDistribution.MYSQL_8_0).with("binlog-format=" + format).replicas(1).start();
+        return TestServers.topology(ServerDistribution.MYSQL_8_0)
+                .with("binlog-format=" + format)
+                .replicas(1)
+                .start();
     }
 
     @Test
     void aPlannedSwitchLosesNothingAndAForcedOneIsReported() throws IOException {
-        try (SandboxTopology pair = pair("ROW"); BackendProxy proxy = new BackendProxy(folder); SharedLogs logs = new SharedLogs(pair.primary()::execute)) {
+        try (SandboxTopology pair = pair("ROW");
+                BackendProxy proxy = new BackendProxy(folder);
+                SharedLogs logs = new SharedLogs(pair.primary()::execute)) {
             SandboxServer first = pair.primary();
             SandboxServer second = pair.replicas().get(0);
             proxy.routeTo(first.port());
@@ -63,7 +67,9 @@ class AsynchronousBackendIT {
 
     @Test
     void aStatementBasedPairConvergesAfterAFailoverWithLoss() throws IOException {
-        try (SandboxTopology pair = pair("STATEMENT"); BackendProxy proxy = new BackendProxy(folder); SharedLogs logs = new SharedLogs(pair.primary()::execute)) {
+        try (SandboxTopology pair = pair("STATEMENT");
+                BackendProxy proxy = new BackendProxy(folder);
+                SharedLogs logs = new SharedLogs(pair.primary()::execute)) {
             SandboxServer first = pair.primary();
             SandboxServer second = coPrimary(pair);
             first.execute(BackendProxy.CHECK_USER + " IDENTIFIED WITH mysql_native_password BY ''");
@@ -88,7 +94,8 @@ class AsynchronousBackendIT {
 
     @Test
     void theNewerEpochWinsOnBothServersAfterASplitBrain() {
-        try (SandboxTopology pair = pair("STATEMENT"); SharedLogs logs = new SharedLogs(pair.primary()::execute)) {
+        try (SandboxTopology pair = pair("STATEMENT");
+                SharedLogs logs = new SharedLogs(pair.primary()::execute)) {
             SandboxServer first = pair.primary();
             SandboxServer second = coPrimary(pair);
             SharedLog left = logs.start(first.port());
@@ -110,8 +117,11 @@ class AsynchronousBackendIT {
         logs.startAll(List.of(first.port(), second.port()));
         logs.awaitEqualStates();
         KeyValues stored = logs.all.get(0).state().keyValues();
-        assertThat(Stream.of("before", "lost", "after", "last").filter(key -> stored.get(key).isPresent())).containsExactly("before", "after", "last");
-        assertThat(List.of(first, second)).allMatch(server -> server.replication().isRunning());
+        assertThat(Stream.of("before", "lost", "after", "last")
+                        .filter(key -> stored.get(key).isPresent()))
+                .containsExactly("before", "after", "last");
+        assertThat(List.of(first, second))
+                .allMatch(server -> server.replication().isRunning());
         until(() -> logs.all.stream().filter(log -> log.leadership().isLeader()).count() == 1);
     }
 

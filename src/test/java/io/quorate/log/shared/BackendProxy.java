@@ -1,15 +1,17 @@
 package io.quorate.log.shared;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import org.junit.jupiter.api.Assumptions;
-import java.nio.file.Files;
+
+import io.quorate.log.ReplicatedLogContract;
 import io.quorate.sandbox.FreePort;
 import java.io.IOException;
 import java.net.InetAddress;
-import org.jspecify.annotations.Nullable;
-import java.nio.file.Path;
-import io.quorate.log.ReplicatedLogContract;
 import java.net.Socket;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Assumptions;
+
 /** HAProxy with the sample configuration, in front of local ports in order of preference. */
 final class BackendProxy implements AutoCloseable {
 
@@ -28,7 +30,9 @@ final class BackendProxy implements AutoCloseable {
 
     /** As an operator does: all connections go to this server, without health checks. */
     void routeTo(int server) throws IOException {
-        start(sample(server, server).replaceAll(".*(mysql-check|server second).*\\n", "").replaceAll(" check .*", ""));
+        start(sample(server, server)
+                .replaceAll(".*(mysql-check|server second).*\\n", "")
+                .replaceAll(" check .*", ""));
     }
 
     void prefer(int first, int second) throws IOException {
@@ -36,8 +40,10 @@ final class BackendProxy implements AutoCloseable {
     }
 
     private String sample(int first, int second) throws IOException {
-        String text = Files.readString(Path.of("conf/haproxy-backend.cfg")).replace(":3307", ":" + port)
-                .replace("10.0.0.11:3306", "127.0.0.1:" + first).replace("10.0.0.12:3306", "127.0.0.1:" + second);
+        String text = Files.readString(Path.of("conf/haproxy-backend.cfg"))
+                .replace(":3307", ":" + port)
+                .replace("10.0.0.11:3306", "127.0.0.1:" + first)
+                .replace("10.0.0.12:3306", "127.0.0.1:" + second);
         assertThat(text).doesNotContain("10.0.0.");
         return text;
     }
@@ -45,8 +51,10 @@ final class BackendProxy implements AutoCloseable {
     private void start(String configuration) throws IOException {
         close();
         Path file = Files.writeString(folder.resolve("haproxy.cfg"), configuration);
-        process = new ProcessBuilder(PROGRAM.toString(), "-db", "-n", "100", "-f", file.toString()).redirectErrorStream(true)
-                .redirectOutput(folder.resolve("haproxy.log").toFile()).start();
+        process = new ProcessBuilder(PROGRAM.toString(), "-db", "-n", "100", "-f", file.toString())
+                .redirectErrorStream(true)
+                .redirectOutput(folder.resolve("haproxy.log").toFile())
+                .start();
         ReplicatedLogContract.until(() -> {
             try (Socket socket = new Socket(InetAddress.getLoopbackAddress(), port)) {
                 return socket.isConnected();

@@ -1,11 +1,13 @@
 package io.quorate.log.shared;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import java.time.Duration;
+
 import io.quorate.journal.shared.Lease;
-import java.util.List;
 import io.quorate.journal.shared.LogPosition;
+import java.time.Duration;
+import java.util.List;
 import org.junit.jupiter.api.Test;
+
 class ElectionTest {
 
     private static final Duration LEASE = Duration.ofSeconds(1);

@@ -1,25 +1,24 @@
 package io.quorate.log.shared;
 
+import static io.quorate.log.ReplicatedLogContract.until;
 import static org.assertj.core.api.Assertions.assertThat;
-import java.util.ArrayList;
-import org.junit.jupiter.api.Assumptions;
-import java.util.stream.Collectors;
-import java.sql.Connection;
-import java.sql.DriverManager;
-import java.nio.file.Files;
+
+import io.quorate.journal.store.Session;
 import io.quorate.sandbox.FreePort;
-import java.util.HashMap;
 import java.io.IOException;
-import java.util.List;
-import java.util.Map;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
+import java.sql.Connection;
+import java.sql.DriverManager;
 import java.sql.SQLException;
-import io.quorate.journal.store.Session;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
-import static io.quorate.log.ReplicatedLogContract.join;
-import static io.quorate.log.ReplicatedLogContract.put;
-import static io.quorate.log.ReplicatedLogContract.until;
+import org.junit.jupiter.api.Assumptions;
 
 /** Three members from Debian's mariadb-server, galera-4 and rsync, on loopback. */
 final class GaleraCluster implements AutoCloseable {
@@ -28,27 +27,42 @@ final class GaleraCluster implements AutoCloseable {
     private static final Path PROVIDER = Path.of("/usr/lib/galera/libgalera_smm.so");
 
     final List<Integer> ports = Stream.generate(FreePort::take).limit(3).toList();
-    private final List<Integer> groupPorts = Stream.generate(FreePort::take).limit(3).toList();
+    private final List<Integer> groupPorts =
+            Stream.generate(FreePort::take).limit(3).toList();
     private final Map<Integer, Process> members = new HashMap<>();
     private final Path folder;
 
     GaleraCluster(Path folder) {
-        Assumptions.assumeTrue(Files.exists(SERVER) && Files.exists(PROVIDER), "mariadb-server or galera-4 is not installed");
+        Assumptions.assumeTrue(
+                Files.exists(SERVER) && Files.exists(PROVIDER), "mariadb-server or galera-4 is not installed");
         this.folder = folder;
     }
 
     void start() throws IOException {
         Files.setPosixFilePermissions(folder, PosixFilePermissions.fromString("rwxrwxrwx"));
-        assertThat(launch(0, "mkdir", data(0), data(1), data(2)).onExit().join().exitValue()).isZero();
-        assertThat(launch(0, "mariadb-install-db", "--no-defaults", "--datadir=" + data(0), "--innodb-log-file-size=8M",
-                "--auth-root-authentication-method=normal", "--skip-test-db").onExit().join().exitValue()).isZero();
+        assertThat(launch(0, "mkdir", data(0), data(1), data(2)).onExit().join().exitValue())
+                .isZero();
+        assertThat(launch(
+                                0,
+                                "mariadb-install-db",
+                                "--no-defaults",
+                                "--datadir=" + data(0),
+                                "--innodb-log-file-size=8M",
+                                "--auth-root-authentication-method=normal",
+                                "--skip-test-db")
+                        .onExit()
+                        .join()
+                        .exitValue())
+                .isZero();
         for (int member = 0; member < 3; member++) {
             start(member);
         }
     }
 
     void start(int member) throws IOException {
-        String peers = members.isEmpty() ? "" : groupPorts.stream().map(port -> "127.0.0.1:" + port).collect(Collectors.joining(","));
+        String peers = members.isEmpty()
+                ? ""
+                : groupPorts.stream().map(port -> "127.0.0.1:" + port).collect(Collectors.joining(","));
         Path file = Files.writeString(folder.resolve(member + ".cnf"), """
                 [mysqld]
                 datadir=%1$s
@@ -68,11 +82,20 @@ final class GaleraCluster implements AutoCloseable {
                 wsrep_provider_options="gmcast.listen_addr=tcp://127.0.0.1:%5$d;ist.recv_addr=127.0.0.1:%6$d;gcache.size=16M"
                 wsrep_sst_method=rsync
                 wsrep_sst_receive_address=127.0.0.1:%7$d
-                """.formatted(data(member), ports.get(member), PROVIDER, peers, groupPorts.get(member), FreePort.take(), FreePort.take()));
+                """.formatted(
+                        data(member),
+                        ports.get(member),
+                        PROVIDER,
+                        peers,
+                        groupPorts.get(member),
+                        FreePort.take(),
+                        FreePort.take()));
         Process process = launch(member, SERVER.toString(), "--defaults-file=" + file);
         members.put(member, process);
         until(() -> !process.isAlive() || isSynced(member));
-        assertThat(process.isAlive()).as(Files.readString(folder.resolve(member + ".log"))).isTrue();
+        assertThat(process.isAlive())
+                .as(Files.readString(folder.resolve(member + ".log")))
+                .isTrue();
     }
 
     private String data(int member) {
@@ -86,16 +109,23 @@ final class GaleraCluster implements AutoCloseable {
             all.addAll(List.of("setpriv", "--reuid=mysql", "--regid=mysql", "--clear-groups"));
         }
         all.addAll(List.of(command));
-        return new ProcessBuilder(all).directory(folder.toFile()).redirectErrorStream(true).redirectOutput(folder.resolve(member + ".log").toFile()).start();
+        return new ProcessBuilder(all)
+                .directory(folder.toFile())
+                .redirectErrorStream(true)
+                .redirectOutput(folder.resolve(member + ".log").toFile())
+                .start();
     }
 
     private Connection connect(int member) throws SQLException {
-        return DriverManager.getConnection("jdbc:mysql://127.0.0.1:" + ports.get(member) + "/?socketTimeout=30000", "root", "");
+        return DriverManager.getConnection(
+                "jdbc:mysql://127.0.0.1:" + ports.get(member) + "/?socketTimeout=30000", "root", "");
     }
 
     boolean isSynced(int member) {
         try (Connection connection = connect(member)) {
-            return new Session(connection).query("SHOW STATUS LIKE 'wsrep_local_state_comment'", row -> row.getString(2)).contains("Synced");
+            return new Session(connection)
+                    .query("SHOW STATUS LIKE 'wsrep_local_state_comment'", row -> row.getString(2))
+                    .contains("Synced");
         } catch (SQLException notYet) {
             return false;
         }
@@ -110,7 +140,15 @@ final class GaleraCluster implements AutoCloseable {
     }
 
     void signal(int member, String signal) throws IOException {
-        assertThat(new ProcessBuilder("kill", "-" + signal, Long.toString(members.get(member).pid())).start().onExit().join().exitValue()).isZero();
+        assertThat(new ProcessBuilder(
+                                "kill",
+                                "-" + signal,
+                                Long.toString(members.get(member).pid()))
+                        .start()
+                        .onExit()
+                        .join()
+                        .exitValue())
+                .isZero();
     }
 
     @Override

@@ -6,6 +6,7 @@ import io.quorate.log.ReplicatedLogContract;
 import io.quorate.sandbox.SandboxServer;
 import io.quorate.sandbox.ServerDistribution;
 import io.quorate.sandbox.TestServers;
+
 /** Runs the contract on a follower, whose proposals also pass through the leader. */
 class SharedLogContractIT extends ReplicatedLogContract {
 

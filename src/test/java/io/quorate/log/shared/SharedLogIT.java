@@ -1,32 +1,32 @@
 package io.quorate.log.shared;
 
-import io.quorate.log.ReplicatedLogContract;
-import static org.assertj.core.api.Assertions.assertThatThrownBy;
-import static org.assertj.core.api.Assertions.assertThat;
-import org.junit.jupiter.api.AfterEach;
-import java.util.concurrent.CompletionStage;
-import java.time.Duration;
-import java.util.stream.IntStream;
-import io.quorate.journal.store.JournalDamagedException;
-import io.quorate.journal.store.JournalInUseException;
-import io.quorate.log.Leadership;
-import io.quorate.journal.shared.Lease;
-import io.quorate.journal.shared.LeaseTable;
-import io.quorate.log.LogUnavailable;
-import java.util.Map;
-import io.quorate.journal.mysql.MysqlStore;
-import java.util.Optional;
-import io.quorate.statemachine.Outcome;
-import io.quorate.log.OutcomeUnknown;
-import io.quorate.sandbox.SandboxServer;
-import io.quorate.sandbox.ServerDistribution;
-import io.quorate.journal.shared.SharedStore;
-import io.quorate.sandbox.StallableLink;
-import org.junit.jupiter.api.Test;
-import io.quorate.sandbox.TestServers;
 import static io.quorate.log.ReplicatedLogContract.join;
 import static io.quorate.log.ReplicatedLogContract.put;
 import static io.quorate.log.ReplicatedLogContract.until;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.quorate.journal.mysql.MysqlStore;
+import io.quorate.journal.shared.Lease;
+import io.quorate.journal.shared.LeaseTable;
+import io.quorate.journal.shared.SharedStore;
+import io.quorate.journal.store.JournalDamagedException;
+import io.quorate.journal.store.JournalInUseException;
+import io.quorate.log.Leadership;
+import io.quorate.log.LogUnavailable;
+import io.quorate.log.OutcomeUnknown;
+import io.quorate.sandbox.SandboxServer;
+import io.quorate.sandbox.ServerDistribution;
+import io.quorate.sandbox.StallableLink;
+import io.quorate.sandbox.TestServers;
+import io.quorate.statemachine.Outcome;
+import java.time.Duration;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.CompletionStage;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
 
 class SharedLogIT {
 
@@ -43,7 +43,8 @@ class SharedLogIT {
         try (StallableLink link = StallableLink.to(server.port())) {
             SharedLog old = logs.start(link.port());
             SharedLog next = logs.start(server.port());
-            SharedStore vanished = new SharedStore(logs.settings(server.port(), Map.of()).mysql(), Duration.ofSeconds(2));
+            SharedStore vanished =
+                    new SharedStore(logs.settings(server.port(), Map.of()).mysql(), Duration.ofSeconds(2));
             vanished.connect();
             Lease stale = vanished.run(session -> {
                 session.execute("START TRANSACTION");
@@ -58,7 +59,8 @@ class SharedLogIT {
             assertThatThrownBy(() -> join(late)).cause().isInstanceOfAny(LogUnavailable.class, OutcomeUnknown.class);
             vanished.close();
             vanished.connect();
-            assertThat(vanished.<Boolean>write(session -> LeaseTable.advance(session, stale.renewed(stale.end())))).isFalse();
+            assertThat(vanished.<Boolean>write(session -> LeaseTable.advance(session, stale.renewed(stale.end()))))
+                    .isFalse();
             vanished.close();
             SharedLogs.write(old, "after");
             assertThat(old.state().keyValues().get("late")).isEmpty();
@@ -68,10 +70,14 @@ class SharedLogIT {
     @Test
     void doesNotLeadWhileOrchestratorHoldsItsElectionRow() {
         String table = logs.schema + ".active_node";
-        server.execute("CREATE DATABASE " + logs.schema,
-                "CREATE TABLE " + table + " (anchor TINYINT PRIMARY KEY, hostname TEXT, token TEXT, last_seen_active TIMESTAMP)",
+        server.execute(
+                "CREATE DATABASE " + logs.schema,
+                "CREATE TABLE " + table
+                        + " (anchor TINYINT PRIMARY KEY, hostname TEXT, token TEXT, last_seen_active TIMESTAMP)",
                 "INSERT INTO " + table + " VALUES (1, 'orc1', 't', NOW() + INTERVAL 1 HOUR)");
-        assertThatThrownBy(singleNode()::open).isInstanceOf(JournalInUseException.class).hasMessageContaining("orc1");
+        assertThatThrownBy(singleNode()::open)
+                .isInstanceOf(JournalInUseException.class)
+                .hasMessageContaining("orc1");
         SharedLog log = logs.start(server.port());
         assertThat(log.leadership()).isEqualTo(Leadership.NONE);
         assertThat(log.trouble().orElseThrow()).contains("orc1");
@@ -103,8 +109,12 @@ class SharedLogIT {
             SharedLogs.write(logs.start(link.port()), "first");
             link.cut();
             until(() -> {
-                IntStream.range(0, 500).mapToObj(i -> leader.propose(put("k" + i, "v".repeat(3000)))).toList().forEach(stage -> join(stage));
-                return !server.queryOne("SELECT MIN(sequence_nr) FROM " + logs.schema + ".journal_event").equals(Optional.of("1"));
+                IntStream.range(0, 500)
+                        .mapToObj(i -> leader.propose(put("k" + i, "v".repeat(3000))))
+                        .toList()
+                        .forEach(stage -> join(stage));
+                return !server.queryOne("SELECT MIN(sequence_nr) FROM " + logs.schema + ".journal_event")
+                        .equals(Optional.of("1"));
             });
             link.mend();
             logs.awaitEqualStates();

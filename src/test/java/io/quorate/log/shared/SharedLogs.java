@@ -1,22 +1,23 @@
 package io.quorate.log.shared;
 
-import java.util.concurrent.atomic.AtomicInteger;
-import com.typesafe.config.ConfigFactory;
-import java.util.function.Consumer;
-import java.util.concurrent.CopyOnWriteArrayList;
-import java.time.Duration;
-import io.quorate.statemachine.Formats;
-import java.time.InstantSource;
-import java.util.stream.IntStream;
-import java.util.List;
-import java.util.Map;
-import io.quorate.journal.shared.NodeTable;
-import io.quorate.log.StoreQuota;
-import io.quorate.journal.store.StoreSettings;
-import java.util.UUID;
 import static io.quorate.log.ReplicatedLogContract.join;
 import static io.quorate.log.ReplicatedLogContract.put;
 import static io.quorate.log.ReplicatedLogContract.until;
+
+import com.typesafe.config.ConfigFactory;
+import io.quorate.journal.shared.NodeTable;
+import io.quorate.journal.store.StoreSettings;
+import io.quorate.log.StoreQuota;
+import io.quorate.statemachine.Formats;
+import java.time.Duration;
+import java.time.InstantSource;
+import java.util.List;
+import java.util.Map;
+import java.util.UUID;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Consumer;
+import java.util.stream.IntStream;
 
 /** Logs in this process on one new schema, with an account that has only the documented grant. */
 public final class SharedLogs implements AutoCloseable {
@@ -45,15 +46,27 @@ public final class SharedLogs implements AutoCloseable {
 
     /** @param overrides keys of the section {@code store.mysql} */
     StoreSettings settings(int port, Map<String, ?> overrides) {
-        return StoreSettings.from(ConfigFactory.parseMap(overrides).withFallback(ConfigFactory.parseMap(Map.of(
-                "url", "jdbc:mysql://127.0.0.1:" + port + "/" + schema, "user", USER, "password", PASSWORD, "allow-unsafe-durability", true)))
-                .atKey("mysql").withFallback(ConfigFactory.load().getConfig("quorate.journal.store")));
+        return StoreSettings.from(ConfigFactory.parseMap(overrides)
+                .withFallback(ConfigFactory.parseMap(Map.of(
+                        "url",
+                        "jdbc:mysql://127.0.0.1:" + port + "/" + schema,
+                        "user",
+                        USER,
+                        "password",
+                        PASSWORD,
+                        "allow-unsafe-durability",
+                        true)))
+                .atKey("mysql")
+                .withFallback(ConfigFactory.load().getConfig("quorate.journal.store")));
     }
 
     SharedLog launch(int port, Map<String, ?> overrides) {
-        SharedLog log = new SharedLog(settings(port, overrides).mysql(),
+        SharedLog log = new SharedLog(
+                settings(port, overrides).mysql(),
                 new NodeTable.Identity(UUID.randomUUID().toString(), "n" + all.size(), "", "test", Formats.CURRENT),
-                Duration.ofMillis(2500), StoreQuota.configured(0), InstantSource.system());
+                Duration.ofMillis(2500),
+                StoreQuota.configured(0),
+                InstantSource.system());
         log.onRewind(rewinds::add);
         all.add(log);
         log.start();
@@ -75,7 +88,9 @@ public final class SharedLogs implements AutoCloseable {
     int leader() {
         AtomicInteger found = new AtomicInteger(-1);
         until(() -> {
-            IntStream.range(0, all.size()).filter(i -> all.get(i).leadership().isLeader()).forEach(found::set);
+            IntStream.range(0, all.size())
+                    .filter(i -> all.get(i).leadership().isLeader())
+                    .forEach(found::set);
             return found.get() >= 0;
         });
         return found.get();
@@ -87,7 +102,9 @@ public final class SharedLogs implements AutoCloseable {
     }
 
     void awaitEqualStates() {
-        until(() -> all.stream().allMatch(log -> log.trouble().isEmpty() && log.state().equals(all.get(0).state())));
+        until(() -> all.stream()
+                .allMatch(log ->
+                        log.trouble().isEmpty() && log.state().equals(all.get(0).state())));
     }
 
     @Override

@@ -1,23 +1,22 @@
 package io.quorate.log.shared;
 
-import java.util.ArrayList;
+import static io.quorate.log.ReplicatedLogContract.until;
+
 import io.quorate.sandbox.FreePort;
-import java.io.IOException;
-import java.util.List;
-import java.util.Optional;
-import java.nio.file.Path;
 import io.quorate.sandbox.SandboxServer;
 import io.quorate.sandbox.ServerDistribution;
 import io.quorate.sandbox.ServerSpec;
+import io.quorate.sandbox.TestServers;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.UUID;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
-import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.api.Test;
-import io.quorate.sandbox.TestServers;
-import java.util.UUID;
-import static io.quorate.log.ReplicatedLogContract.join;
-import static io.quorate.log.ReplicatedLogContract.put;
-import static io.quorate.log.ReplicatedLogContract.until;
+import org.junit.jupiter.api.io.TempDir;
 
 /** Never two leaders and no acknowledged change lost, whatever happens to the backend. */
 @Tag("long")
@@ -28,12 +27,15 @@ class SynchronousBackendIT {
 
     @Test
     void oneServerIsPausedAndKilled() {
-        try (SandboxServer server = TestServers.sandbox(ServerDistribution.MYSQL_8_0).start(ServerDistribution.MYSQL_8_0);
+        try (SandboxServer server =
+                        TestServers.sandbox(ServerDistribution.MYSQL_8_0).start(ServerDistribution.MYSQL_8_0);
                 SharedLogs logs = new SharedLogs(server::execute)) {
             logs.startAll(List.of(server.port(), server.port(), server.port()));
             try (Workload load = new Workload(logs)) {
                 server.pause();
-                until(() -> logs.all.stream().allMatch(log -> log.trouble().isPresent() && !log.leadership().isLeader()));
+                until(() -> logs.all.stream()
+                        .allMatch(log ->
+                                log.trouble().isPresent() && !log.leadership().isLeader()));
                 server.resume();
                 load.awaitProgress();
                 server.kill();
@@ -52,7 +54,8 @@ class SynchronousBackendIT {
                 try (Workload load = new Workload(logs)) {
                     int isolated = logs.leader();
                     galera.execute(isolated, "SET GLOBAL wsrep_provider_options = 'gmcast.isolate=1'");
-                    until(() -> logs.leader() != isolated && logs.all.get(isolated).trouble().isPresent());
+                    until(() -> logs.leader() != isolated
+                            && logs.all.get(isolated).trouble().isPresent());
                     load.awaitProgress();
                     galera.execute(isolated, "SET GLOBAL wsrep_provider_options = 'gmcast.isolate=0'");
                     until(() -> galera.isSynced(isolated));
@@ -70,7 +73,8 @@ class SynchronousBackendIT {
 
     @Test
     void galeraWithOneWriterBehindHaproxy() throws IOException {
-        try (GaleraCluster galera = new GaleraCluster(folder); BackendProxy proxy = new BackendProxy(folder)) {
+        try (GaleraCluster galera = new GaleraCluster(folder);
+                BackendProxy proxy = new BackendProxy(folder)) {
             galera.start();
             galera.execute(0, BackendProxy.CHECK_USER);
             proxy.prefer(galera.ports.get(0), galera.ports.get(1));
@@ -94,7 +98,8 @@ class SynchronousBackendIT {
                 logs.startAll(List.of(proxy.port, proxy.port, proxy.port));
                 try (Workload load = new Workload(logs)) {
                     members.get(0).pause();
-                    until(() -> logs.all.stream().noneMatch(log -> log.leadership().isLeader()));
+                    until(() ->
+                            logs.all.stream().noneMatch(log -> log.leadership().isLeader()));
                     members.get(0).resume();
                     load.awaitProgress();
                     members.get(0).kill();
@@ -109,17 +114,28 @@ class SynchronousBackendIT {
 
     /** The weights make the members primary in their order. */
     private static void startGroup(List<SandboxServer> members) {
-        List<String> addresses = Stream.generate(() -> "127.0.0.1:" + FreePort.take()).limit(3).toList();
+        List<String> addresses =
+                Stream.generate(() -> "127.0.0.1:" + FreePort.take()).limit(3).toList();
         String name = UUID.randomUUID().toString();
         for (int i = 0; i < 3; i++) {
-            SandboxServer member = TestServers.sandbox(ServerDistribution.MYSQL_9).start(ServerSpec.of(ServerDistribution.MYSQL_9).with(
-                    "plugin-load-add=group_replication.so", "group-replication-start-on-boot=OFF", "group-replication-group-name=" + name,
-                    "group-replication-local-address=" + addresses.get(i), "group-replication-group-seeds=" + String.join(",", addresses),
-                    "group-replication-ip-allowlist=127.0.0.1", "group-replication-recovery-get-public-key=ON",
-                    "group-replication-member-weight=" + (90 - i), "group-replication-bootstrap-group=" + (i == 0 ? "ON" : "OFF")));
+            SandboxServer member = TestServers.sandbox(ServerDistribution.MYSQL_9)
+                    .start(ServerSpec.of(ServerDistribution.MYSQL_9)
+                            .with(
+                                    "plugin-load-add=group_replication.so",
+                                    "group-replication-start-on-boot=OFF",
+                                    "group-replication-group-name=" + name,
+                                    "group-replication-local-address=" + addresses.get(i),
+                                    "group-replication-group-seeds=" + String.join(",", addresses),
+                                    "group-replication-ip-allowlist=127.0.0.1",
+                                    "group-replication-recovery-get-public-key=ON",
+                                    "group-replication-member-weight=" + (90 - i),
+                                    "group-replication-bootstrap-group=" + (i == 0 ? "ON" : "OFF")));
             members.add(member);
             member.execute("START GROUP_REPLICATION USER = 'repl', PASSWORD = 'repl'");
         }
-        until(() -> members.get(0).queryOne("SELECT COUNT(*) FROM performance_schema.replication_group_members WHERE member_state = 'ONLINE'").equals(Optional.of("3")));
+        until(() -> members.get(0)
+                .queryOne(
+                        "SELECT COUNT(*) FROM performance_schema.replication_group_members WHERE member_state = 'ONLINE'")
+                .equals(Optional.of("3")));
     }
 }

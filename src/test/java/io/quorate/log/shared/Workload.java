@@ -1,25 +1,26 @@
 package io.quorate.log.shared;
 
+import static io.quorate.log.ReplicatedLogContract.join;
+import static io.quorate.log.ReplicatedLogContract.put;
+import static io.quorate.log.ReplicatedLogContract.until;
 import static org.assertj.core.api.Assertions.assertThat;
+
+import io.quorate.log.Leadership;
+import io.quorate.log.LogUnavailable;
+import io.quorate.log.OutcomeUnknown;
+import io.quorate.statemachine.KeyValues;
 import java.util.ArrayList;
-import java.util.concurrent.atomic.AtomicInteger;
+import java.util.List;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
-import java.util.stream.IntStream;
-import io.quorate.statemachine.KeyValues;
-import io.quorate.log.Leadership;
-import java.util.List;
-import java.util.concurrent.locks.LockSupport;
-import io.quorate.log.LogUnavailable;
-import io.quorate.log.OutcomeUnknown;
-import java.util.Set;
 import java.util.concurrent.TimeUnit;
-import static io.quorate.log.ReplicatedLogContract.join;
-import static io.quorate.log.ReplicatedLogContract.put;
-import static io.quorate.log.ReplicatedLogContract.until;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.locks.LockSupport;
+import java.util.stream.IntStream;
 
 /** Writes distinct keys through every node, and watches for two leaders. */
 final class Workload implements AutoCloseable {
@@ -40,12 +41,14 @@ final class Workload implements AutoCloseable {
     }
 
     private void repeat(Runnable task) {
-        tasks.add(CompletableFuture.runAsync(() -> {
-            while (!isOver) {
-                task.run();
-                LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(20));
-            }
-        }, threads));
+        tasks.add(CompletableFuture.runAsync(
+                () -> {
+                    while (!isOver) {
+                        task.run();
+                        LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(20));
+                    }
+                },
+                threads));
     }
 
     private void write(SharedLog log) {
@@ -63,9 +66,16 @@ final class Workload implements AutoCloseable {
 
     /** Once any node knows an epoch, no node may lead in an earlier one. */
     private void checkLeaders() {
-        long newest = logs.all.stream().mapToLong(log -> log.leadership().epoch()).max().orElseThrow();
-        assertThat(logs.all.stream().map(SharedLog::leadership).filter(Leadership::isLeader).map(Leadership::epoch))
-                .doesNotHaveDuplicates().allMatch(epoch -> epoch >= newest);
+        long newest = logs.all.stream()
+                .mapToLong(log -> log.leadership().epoch())
+                .max()
+                .orElseThrow();
+        assertThat(logs.all.stream()
+                        .map(SharedLog::leadership)
+                        .filter(Leadership::isLeader)
+                        .map(Leadership::epoch))
+                .doesNotHaveDuplicates()
+                .allMatch(epoch -> epoch >= newest);
     }
 
     void awaitProgress() {
@@ -82,7 +92,11 @@ final class Workload implements AutoCloseable {
         KeyValues stored = logs.all.get(0).state().keyValues();
         assertThat(acknowledged).allMatch(key -> stored.get(key).isPresent());
         assertThat(unavailable).noneMatch(key -> stored.get(key).isPresent());
-        assertThat(IntStream.rangeClosed(1, keys.get()).filter(i -> stored.get("key" + i).isPresent()).count()).as("each write applied once").isEqualTo(stored.revision());
+        assertThat(IntStream.rangeClosed(1, keys.get())
+                        .filter(i -> stored.get("key" + i).isPresent())
+                        .count())
+                .as("each write applied once")
+                .isEqualTo(stored.revision());
         assertThat(logs.rewinds).isEmpty();
     }
 

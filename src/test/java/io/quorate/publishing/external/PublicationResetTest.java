@@ -1,21 +1,25 @@
 package io.quorate.publishing.external;
 
+import static io.quorate.log.ReplicatedLogContract.put;
 import static org.assertj.core.api.Assertions.assertThat;
+
 import io.quorate.statemachine.Change;
 import io.quorate.statemachine.ClusterState;
 import io.quorate.statemachine.KeyValues;
 import java.util.List;
 import org.junit.jupiter.api.Test;
-import static io.quorate.log.ReplicatedLogContract.put;
 
 class PublicationResetTest {
 
     @Test
     void startsANewSeriesWithoutRepublishingAReplacedPrimary() {
-        ClusterState rewound = apply(ClusterState.EMPTY, List.of(put(StoredPrimaries.SERIES_KEY, "00000000"), put("p/a", "db1:3306"), put("p/b", "db7:3306")));
+        ClusterState rewound = apply(
+                ClusterState.EMPTY,
+                List.of(put(StoredPrimaries.SERIES_KEY, "00000000"), put("p/a", "db1:3306"), put("p/b", "db7:3306")));
         ClusterState lost = apply(rewound, List.of(put("p/a", "db2:3306")));
 
-        KeyValues reset = apply(rewound, PublicationReset.of("p/", lost.keyValues(), rewound.keyValues())).keyValues();
+        KeyValues reset = apply(rewound, PublicationReset.of("p/", lost.keyValues(), rewound.keyValues()))
+                .keyValues();
 
         assertThat(new StoredPrimaries("p/").all(reset)).singleElement().satisfies(publication -> {
             assertThat(publication.pairs()).containsOnlyKeys("p/b");

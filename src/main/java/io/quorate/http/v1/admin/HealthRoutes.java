@@ -75,7 +75,10 @@ public final class HealthRoutes {
                 node.startedAt(),
                 ports.clock().instant(),
                 ports.seat().filter(LocalMember::isRaft).map(HealthRoutes::membership),
-ports.seat().filter(seat -> !seat.isRaft()).map(seat -> seat.group().status().members()).orElse(List.of()),
+                ports.seat()
+                        .filter(seat -> !seat.isRaft())
+                        .map(seat -> seat.group().status().members())
+                        .orElse(List.of()),
                 node.stores().stream().map(HealthRoutes::store).toList());
         return node.trouble()
                 .map(why -> Answer.error("Application node is unhealthy: " + why, details))

@@ -29,13 +29,15 @@ public record RaftRoutes(Optional<LocalMember> seat) {
         } else {
             addAlone(table);
             table.changeHere("reelect", r -> elect(Optional.empty(), "Set re-elections"));
-            table.changeHere("grab-election", r -> elect(seat.map(own -> own.group().status().self()), "Node elected as leader"));
+            table.changeHere(
+                    "grab-election",
+                    r -> elect(seat.map(own -> own.group().status().self()), "Node elected as leader"));
         }
     }
 
     private CompletionStage<Answer> elect(Optional<String> node, String message) {
         return seat.map(own -> own.group().transfer(node).thenApply(leader -> Answer.ok(message, Json.nothing())))
-                .orElseGet(() -> done(Answer.ok("This node is alone and leads", Json.nothing())));
+                .orElseGet(() -> done(Answer.ok("This node is the only node and is the leader", Json.nothing())));
     }
 
     /** What a node answers to questions about a group it is not part of. */
