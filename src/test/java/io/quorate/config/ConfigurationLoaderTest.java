@@ -234,9 +234,9 @@ class ConfigurationLoaderTest {
 
     @Test
     void anUnimplementedProtectionIsSpelledOut() {
-        assertThat(files.warnings("{\"MySQLOrchestratorUseMutualTLS\": true}"))
+        assertThat(files.warnings("{\"ProxySQLAdminAddress\": \"proxy\"}"))
                 .contains(
-                        "a.json:1: warning: MySQLOrchestratorUseMutualTLS is not implemented yet: TLS to the backend is not enforced");
+                        "a.json:1: warning: ProxySQLAdminAddress is not implemented yet: ProxySQL is not updated after a failover");
     }
 
     @Test

@@ -19,7 +19,11 @@ class RaftLogContractTest extends ReplicatedLogContract {
     private Path folder;
 
     private final int port = FreePort.take();
+
+    @SuppressWarnings("NullAway.Init") // set by start(), before each test
     private RaftLog log;
+
+    @SuppressWarnings("NullAway.Init") // set by start(), before each test
     private ActorSystem<Void> system;
 
     @Override

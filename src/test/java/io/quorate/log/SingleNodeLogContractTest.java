@@ -15,7 +15,10 @@ class SingleNodeLogContractTest extends ReplicatedLogContract {
     @TempDir
     private Path folder;
 
+    @SuppressWarnings("NullAway.Init") // set by start(), before each test
     private SingleNodeLog log;
+
+    @SuppressWarnings("NullAway.Init") // set by start(), before each test
     private ActorSystem<Void> system;
 
     @Override

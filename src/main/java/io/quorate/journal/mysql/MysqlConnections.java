@@ -69,6 +69,9 @@ public final class MysqlConnections {
         all.setProperty("characterEncoding", "UTF-8");
         // Binary protocol: payloads are sent as they are, not escaped into text of up to twice the size.
         all.setProperty("useServerPrepStmts", "true");
+        // Otherwise the driver hides any error from preparing a statement. Galera reports an aborted transaction that
+        // way, and the remaining statements would run in autocommit mode.
+        all.setProperty("emulateUnsupportedPstmts", "false");
         all.setProperty("cachePrepStmts", "false");
         all.setProperty("rewriteBatchedStatements", "true");
         // Spares questions about variables that some MariaDB versions do not have.

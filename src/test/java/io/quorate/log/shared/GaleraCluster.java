@@ -16,6 +16,7 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Assumptions;
@@ -143,7 +144,8 @@ final class GaleraCluster implements AutoCloseable {
         assertThat(new ProcessBuilder(
                                 "kill",
                                 "-" + signal,
-                                Long.toString(members.get(member).pid()))
+                                Long.toString(Objects.requireNonNull(members.get(member))
+                                        .pid()))
                         .start()
                         .onExit()
                         .join()

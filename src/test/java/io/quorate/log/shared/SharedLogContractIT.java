@@ -12,6 +12,8 @@ class SharedLogContractIT extends ReplicatedLogContract {
 
     private final SandboxServer server = TestServers.shared(ServerDistribution.MYSQL_8_0);
     private final SharedLogs logs = new SharedLogs(server::execute);
+
+    @SuppressWarnings("NullAway.Init") // set by start(), before each test
     private SharedLog follower;
 
     @Override

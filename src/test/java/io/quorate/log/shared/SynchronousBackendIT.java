@@ -1,7 +1,11 @@
 package io.quorate.log.shared;
 
 import static io.quorate.log.ReplicatedLogContract.until;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.quorate.journal.shared.SharedStore;
+import io.quorate.journal.store.JournalException;
 import io.quorate.sandbox.FreePort;
 import io.quorate.sandbox.SandboxServer;
 import io.quorate.sandbox.ServerDistribution;
@@ -9,10 +13,13 @@ import io.quorate.sandbox.ServerSpec;
 import io.quorate.sandbox.TestServers;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.UUID;
+import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -67,6 +74,36 @@ class SynchronousBackendIT {
                     galera.signal(paused, "CONT");
                     load.assertNothingLost();
                 }
+            }
+        }
+    }
+
+    /** Galera reports the abort on the next command, which here is the preparation of a statement. */
+    @Test
+    void aTransactionThatGaleraAbortedDoesNotContinue() throws IOException {
+        try (GaleraCluster galera = new GaleraCluster(folder)) {
+            galera.start();
+            try (SharedLogs logs = new SharedLogs(sql -> galera.execute(0, sql))) {
+                SharedStore store = new SharedStore(
+                        logs.settings(galera.ports.get(0), Map.of()).mysql(), Duration.ofMinutes(1));
+                store.open();
+                store.connect();
+                Supplier<String> epoch = () -> store.run(session -> session.text("SELECT epoch FROM journal_lease"));
+                galera.execute(1, "SET GLOBAL wsrep_sync_wait = 7");
+                galera.execute(0, "SET GLOBAL wsrep_sync_wait = 7");
+
+                assertThatThrownBy(() -> store.write(session -> {
+                            session.text("SELECT epoch FROM journal_lease FOR UPDATE");
+                            galera.execute(1, "UPDATE " + logs.schema + ".journal_lease SET epoch = 1");
+                            // Returns once this member has applied the rival's update.
+                            galera.execute(0, "START TRANSACTION");
+                            return session.update("UPDATE journal_lease SET epoch = ?", 2);
+                        }))
+                        .isInstanceOf(JournalException.class);
+
+                store.connect();
+                assertThat(epoch.get()).isEqualTo("1");
+                store.close();
             }
         }
     }
