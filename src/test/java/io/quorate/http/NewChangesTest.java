@@ -292,7 +292,7 @@ class NewChangesTest {
                 "PUT|instances/db2:3306/tags/a=b|{\"value\":\"\"}|400|invalid-parameter|'tag' is 'a=b'; expected 1 to 128 characters without blanks and none of = , ~ !",
                 "POST|acknowledgements|{\"comment\":\"x\"}|400|invalid-body|'all' or one of 'cluster' and 'instance' is needed; 0 of them are given",
                 "POST|acknowledgements|{\"comment\":\"x\",\"cluster\":\"nothing\"}|404|unknown-cluster|Unable to determine cluster name: no cluster, alias or known server is called 'nothing'",
-                "PUT|recoveries/no-such-uid/acknowledgement|{\"comment\":\"x\"}|404|unknown-recovery|no recovery has the uid 'no-such-uid'",
+                "PUT|recoveries/no-such-uid/acknowledgement|{\"comment\":\"x\"}|404|unknown-recovery|no recovery has the number or UID 'no-such-uid'",
             })
     void saysWhatIsWrongWithARequest(
             String method, String target, String body, int status, String code, String detail) {

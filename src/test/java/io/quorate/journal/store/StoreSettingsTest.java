@@ -39,7 +39,7 @@ class StoreSettingsTest {
             String key = entry.getKey().substring(entry.getKey().lastIndexOf('.') + 1);
             assertThatThrownBy(() -> StoreSettings.from(without))
                     .as("%s is in reference.conf but nobody reads it", entry.getKey())
-                    .hasMessageContaining("for key '" + key + "'");
+                    .hasMessageFindingMatch("for key '(\\w+\\.)*" + key + "'");
         }
     }
 
