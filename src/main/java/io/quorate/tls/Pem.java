@@ -8,12 +8,15 @@ import java.nio.file.AccessDeniedException;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
+import java.security.GeneralSecurityException;
+import java.security.KeyStore;
 import java.security.PrivateKey;
 import java.security.cert.CertificateException;
 import java.security.cert.CertificateFactory;
 import java.security.cert.X509Certificate;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.regex.Pattern;
 import org.bouncycastle.asn1.pkcs.PrivateKeyInfo;
 import org.bouncycastle.jce.provider.BouncyCastleProvider;
@@ -43,12 +46,12 @@ public final class Pem {
         }
     }
 
-    /** All certificates in file order, at least one. Also accepts DER. */
+    /** All certificates in file order, at least one. Also accepts DER and {@link KeyStores}. */
     public static List<X509Certificate> certificates(Path file) {
         byte[] content = read(file);
         List<PEMParser> blocks = blocks(content, ".*CERTIFICATE|PKCS7");
         try {
-            List<X509Certificate> found = new ArrayList<>(blocks.isEmpty() ? decode(content) : List.of());
+            List<X509Certificate> found = new ArrayList<>(blocks.isEmpty() ? binary(file, content) : List.of());
             for (PEMParser block : blocks) {
                 found.addAll(decode(block.readPemObject().getContent()));
             }
@@ -56,10 +59,15 @@ public final class Pem {
                 throw new CertificateException("empty file");
             }
             return found;
-        } catch (IOException | CertificateException | RuntimeException e) {
+        } catch (IOException | GeneralSecurityException | RuntimeException e) {
             throw new IllegalArgumentException(
                     file + " has a missing or damaged certificate; expected PEM (BEGIN CERTIFICATE)", e);
         }
+    }
+
+    private static List<X509Certificate> binary(Path file, byte[] content) throws GeneralSecurityException {
+        Optional<KeyStore> store = KeyStores.open(file);
+        return store.isPresent() ? KeyStores.certificates(store.get()) : decode(content);
     }
 
     private static List<X509Certificate> decode(byte[] der) throws CertificateException {

@@ -58,15 +58,9 @@ public final class TlsContexts {
 
     /** A certificate chain, leaf first, with its private key. */
     public static KeyManager identity(Path certificate, Path privateKey, Passphrases passphrases) {
-        List<X509Certificate> chain = Pem.certificates(certificate);
-        PrivateKey key = Pem.privateKey(privateKey, passphrases);
         try {
-            if (!isPair(key, chain.get(0).getPublicKey())) {
-                throw new IllegalArgumentException(
-                        privateKey + " is not the key of the first certificate in " + certificate);
-            }
-            KeyStore store = emptyStore();
-            store.setKeyEntry("own", key, new char[0], chain.toArray(X509Certificate[]::new));
+            Optional<KeyStore> stored = certificate.equals(privateKey) ? KeyStores.open(certificate) : Optional.empty();
+            KeyStore store = stored.isPresent() ? stored.get() : pemStore(certificate, privateKey, passphrases);
             KeyManagerFactory factory = KeyManagerFactory.getInstance(KeyManagerFactory.getDefaultAlgorithm());
             factory.init(store, new char[0]);
             return factory.getKeyManagers()[0];
@@ -74,6 +68,19 @@ public final class TlsContexts {
             throw new IllegalArgumentException(
                     certificate + " cannot be used with " + privateKey + ": " + e.getMessage(), e);
         }
+    }
+
+    private static KeyStore pemStore(Path certificate, Path privateKey, Passphrases passphrases)
+            throws GeneralSecurityException, IOException {
+        List<X509Certificate> chain = Pem.certificates(certificate);
+        PrivateKey key = Pem.privateKey(privateKey, passphrases);
+        if (!isPair(key, chain.get(0).getPublicKey())) {
+            throw new IllegalArgumentException(
+                    privateKey + " is not the key of the first certificate in " + certificate);
+        }
+        KeyStore store = emptyStore();
+        store.setKeyEntry("own", key, new char[0], chain.toArray(X509Certificate[]::new));
+        return store;
     }
 
     private static boolean isPair(PrivateKey key, PublicKey certified) throws GeneralSecurityException {

@@ -1,0 +1,36 @@
+package io.quorate.tls;
+
+import java.io.IOException;
+import java.nio.file.Path;
+import java.security.GeneralSecurityException;
+import java.security.KeyStore;
+import java.security.cert.X509Certificate;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
+import java.util.Optional;
+
+/** PKCS #12 and JKS files with an empty password, which are accepted in place of PEM. */
+final class KeyStores {
+
+    private KeyStores() {}
+
+    /** Empty for any other file; the PEM reader then reports what is wrong with it. */
+    static Optional<KeyStore> open(Path file) {
+        try {
+            return Optional.of(KeyStore.getInstance(file.toFile(), new char[0]));
+        } catch (GeneralSecurityException | IOException | IllegalArgumentException notAStore) {
+            return Optional.empty();
+        }
+    }
+
+    static List<X509Certificate> certificates(KeyStore store) throws GeneralSecurityException {
+        List<X509Certificate> found = new ArrayList<>();
+        for (String alias : Collections.list(store.aliases())) {
+            if (store.getCertificate(alias) instanceof X509Certificate certificate) {
+                found.add(certificate);
+            }
+        }
+        return found;
+    }
+}

@@ -1,0 +1,40 @@
+package io.quorate.tls;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.quorate.cluster.Certificates;
+import java.io.OutputStream;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.security.KeyStore;
+import java.security.cert.X509Certificate;
+import java.util.Optional;
+import javax.net.ssl.X509KeyManager;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+class KeyStoresTest {
+
+    @ParameterizedTest
+    @ValueSource(strings = {"PKCS12", "JKS"})
+    void aStoreServesAsAuthorityAndAsIdentity(String type, @TempDir Path folder) throws Exception {
+        Certificates certificates = new Certificates(folder);
+        certificates.authority("ca");
+        Certificates.Issued issued = certificates.certificate("ca", "client", "DNS:client");
+        Passphrases none = any -> Optional.empty();
+        X509Certificate[] chain = {Pem.certificates(issued.chain()).get(0)};
+        KeyStore store = KeyStore.getInstance(type);
+        store.load(null, null);
+        store.setKeyEntry("client", Pem.privateKey(issued.key(), none), new char[0], chain);
+        Path file = folder.resolve("store");
+        try (OutputStream out = Files.newOutputStream(file)) {
+            store.store(out, new char[0]);
+        }
+
+        assertThat(TlsContexts.trust(Optional.of(file), false).getAcceptedIssuers())
+                .isEqualTo(chain);
+        assertThat(((X509KeyManager) TlsContexts.identity(file, file, none)).getCertificateChain("client"))
+                .isEqualTo(chain);
+    }
+}
