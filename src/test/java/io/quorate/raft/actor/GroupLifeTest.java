@@ -58,7 +58,7 @@ class GroupLifeTest {
     void aFounderThatWasCutOffAtOnceJoinsTheGroupThatTheOthersFounded() {
         try (Nodes nodes = new Nodes(folder, 3)) {
             nodes.faults.isolateFirstLeader();
-            nodes.startAll();
+            nodes.addresses().forEach(nodes::start);
             Nodes.until("a founder", () -> !nodes.faults.isolated().isEmpty());
             String founder = nodes.faults.isolated().iterator().next();
             Nodes.until(

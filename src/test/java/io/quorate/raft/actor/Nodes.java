@@ -96,8 +96,17 @@ final class Nodes implements AutoCloseable {
         return ArteryTransport.start(context);
     }
 
+    /** Waits until every node can vote: before that, there may be no majority without the first leader. */
     void startAll() {
         addresses.forEach(this::start);
+        until(
+                "every node knows all incarnations",
+                () -> all().stream()
+                        .allMatch(node -> node.raft()
+                                .flatMap(raft -> raft.configuration())
+                                .filter(known -> known.members().stream()
+                                        .allMatch(member -> member.incarnation().isPresent()))
+                                .isPresent()));
     }
 
     RaftNode<List<String>> node(String address) {
