@@ -77,7 +77,7 @@ public final class EventTable {
         }
     }
 
-    /** Adds one event to the statement's batch; {@link #flush} sends it. */
+    /** Adds one event to the statement's batch; {@link #flush} sends the rest of it. */
     public void add(Session session, long streamId, long previousNr, EventRow row) throws SQLException {
         PreparedStatement insert = session.prepare(INSERT);
         insert.setLong(1, streamId);
@@ -91,7 +91,7 @@ public final class EventTable {
         insert.setBytes(9, row.event().bytes());
         setMetadata(insert, 10, row.metadata());
         insert.setLong(13, row.checksum(previousNr));
-        insert.addBatch();
+        session.addBatch(insert);
     }
 
     public void flush(Session session) throws SQLException {

@@ -12,8 +12,12 @@ import java.util.Map;
 /** A connection with its prepared statements, which live as long as it does. For one thread at a time. */
 public final class Session implements AutoCloseable {
 
+    /** The MySQL driver merges a batch into one statement, which may have at most 65,535 placeholders. */
+    private static final int BATCH_ROWS = 1_000;
+
     private final Connection connection;
     private final Map<String, PreparedStatement> prepared = new HashMap<>();
+    private long batchedRows;
 
     public Session(Connection connection) {
         this.connection = connection;
@@ -31,6 +35,14 @@ public final class Session implements AutoCloseable {
             prepared.put(sql, known);
         }
         return known;
+    }
+
+    /** Adds the current parameters to the batch, which may be sent early. For one statement per session. */
+    void addBatch(PreparedStatement statement) throws SQLException {
+        statement.addBatch();
+        if (++batchedRows % BATCH_ROWS == 0) {
+            statement.executeBatch();
+        }
     }
 
     /** Runs a statement without parameters, such as DDL, to its end. */
