@@ -16,6 +16,12 @@ import org.junit.jupiter.api.Test;
 /** A primary under load dies, or hangs: a replica takes its place, and nothing a replica received is lost. */
 class DeadPrimaryIT {
 
+    @Test
+    @Tag("smoke")
+    void smoke() {
+        replacesAPrimaryThatIsKilled(ServerDistribution.MYSQL_8_0);
+    }
+
     @EachVersion
     void replacesAPrimaryThatIsKilled(ServerDistribution distribution) {
         try (FailoverFixture fixture = FailoverFixture.chain(distribution)) {
@@ -86,7 +92,6 @@ class DeadPrimaryIT {
 
     /** A replica that waits for the rest of a transaction takes a minute to stop, unless it is told that none will come. */
     @Test
-    @Tag("smoke")
     void aTransactionThatWasCutOffHoldsNobodyUp() {
         try (FailoverFixture fixture =
                 FailoverFixture.start(ServerDistribution.MYSQL_8_0, builder -> builder.replicas(2))) {

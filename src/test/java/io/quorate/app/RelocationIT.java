@@ -12,6 +12,12 @@ import org.junit.jupiter.api.Test;
 /** Replicas are moved about by GTID under load, and nothing is lost or doubled. */
 class RelocationIT {
 
+    @Test
+    @Tag("smoke")
+    void smoke() {
+        movesOneReplica(ServerDistribution.MYSQL_8_0);
+    }
+
     @EachVersion
     void movesOneReplica(ServerDistribution distribution) {
         try (RelocationFixture fixture = RelocationFixture.start(distribution, builder -> builder.replicas(3))) {
@@ -56,7 +62,6 @@ class RelocationIT {
     }
 
     @Test
-    @Tag("smoke")
     void movesManyReplicas() {
         try (RelocationFixture fixture =
                 RelocationFixture.start(ServerDistribution.MYSQL_8_0, builder -> builder.replicas(7))) {

@@ -21,6 +21,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.stream.StreamSupport;
 import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -36,9 +37,14 @@ class LeaderDiesDuringRecoveryIT {
     @TempDir
     private Path folder;
 
-    @ParameterizedTest(name = "after a step that says \"{0}\"")
-    @ValueSource(strings = {"started on", "stop the I/O thread", "reset replication", "replicate from"})
+    @Test
     @Tag("smoke")
+    void afterTheReplicasWereStopped() throws IOException, InterruptedException {
+        theNextLeaderEndsTheRecovery("stop the I/O thread");
+    }
+
+    @ParameterizedTest(name = "after a step that says \"{0}\"")
+    @ValueSource(strings = {"started on", "reset replication", "replicate from"})
     void theNextLeaderEndsTheRecovery(String step) throws IOException, InterruptedException {
         ServerDistribution distribution = ServerDistribution.preferred().get(0);
         try (SandboxTopology servers = TestServers.sandbox(distribution)
