@@ -18,7 +18,7 @@ class DeadPrimaryIT {
 
     @Test
     @Tag("smoke")
-    void smoke() {
+    void replacesAPrimaryThatIsKilledAsSmokeTest() {
         replacesAPrimaryThatIsKilled(ServerDistribution.MYSQL_8_0);
     }
 

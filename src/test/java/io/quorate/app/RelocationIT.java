@@ -14,7 +14,7 @@ class RelocationIT {
 
     @Test
     @Tag("smoke")
-    void smoke() {
+    void movesOneReplicaAsSmokeTest() {
         movesOneReplica(ServerDistribution.MYSQL_8_0);
     }
 
