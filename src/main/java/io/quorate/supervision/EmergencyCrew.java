@@ -13,8 +13,10 @@ import io.quorate.model.InstanceKey;
 import io.quorate.model.Member;
 import io.quorate.model.ReplicationChannel;
 import io.quorate.model.Topology;
+import io.quorate.mysql.ServerGateway;
 import io.quorate.probing.Fleet;
 import io.quorate.recovery.plan.RecoveryPolicy;
+import io.quorate.recovery.run.LoweredTimeouts;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -24,6 +26,9 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -41,6 +46,7 @@ final class EmergencyCrew {
     private static final Duration FINISH_AFTER = Duration.ofSeconds(2);
 
     private final Environment environment;
+    private final Set<InstanceKey> restoring = ConcurrentHashMap.newKeySet();
     private EmergencyThrottle throttle = EmergencyThrottle.NONE;
 
     private final Consumer<ForcedReconnect> onEnded;
@@ -69,6 +75,7 @@ final class EmergencyCrew {
                     .filter(replica -> isLeftInterrupted(replica, now))
                     .forEach(replica ->
                             finishInherited(replica.key(), replica.instance().flatMap(Instance::channel), now));
+            topology.members().forEach(this::restoreTimeoutLater);
         }
         for (EmergencyAction action : waiting) {
             boolean isPrimary =
@@ -91,6 +98,24 @@ final class EmergencyCrew {
             environment.fleet().tell(new Fleet.ProbeNow(readings));
         }
         return started;
+    }
+
+    /** The delay lets a step that is still running restore the value and remove the tag itself. */
+    private void restoreTimeoutLater(Member replica) {
+        if (replica.annotations().tags().containsKey(LoweredTimeouts.TAG)
+                && replica.isLastCheckValid()
+                && restoring.add(replica.key())) {
+            CompletableFuture.delayedExecutor(
+                            3, TimeUnit.SECONDS, environment.recovery().operationIo())
+                    .execute(() -> {
+                        try (ServerGateway gateway =
+                                environment.recovery().gateways().forOperations(replica.key())) {
+                            new LoweredTimeouts(environment.recovery().log()).restore(gateway);
+                        } finally {
+                            restoring.remove(replica.key());
+                        }
+                    });
+        }
     }
 
     /** The topology's tags can be older than the replicated state. */

@@ -58,7 +58,7 @@ class PromotionChecksIT {
     }
 
     @Test
-    void aRepointedReplicaKeepsItsConnectionWhileIdle() {
+    void aRepointedReplicaReconnectsOnlyOnceWhileIdle() {
         try (FailoverFixture fixture =
                 FailoverFixture.start(ServerDistribution.MYSQL_8_0, builder -> builder.replicas(2))) {
             fixture.load().stop();
@@ -68,7 +68,11 @@ class PromotionChecksIT {
                     .promoted();
 
             String dumpThread = "SELECT MAX(id) FROM information_schema.processlist WHERE command LIKE 'Binlog Dump%'";
-            String connection = promoted.queryOne(dumpThread).orElseThrow();
+            Optional<String> first = promoted.queryOne(dumpThread);
+            String connection = Awaitility.await()
+                    .atMost(SOON)
+                    .until(() -> promoted.queryOne(dumpThread), id -> id.isPresent() && !id.equals(first))
+                    .orElseThrow();
             Awaitility.await()
                     .pollDelay(Duration.ofSeconds(ServerGateway.WARY_CONNECT_SECONDS + 2))
                     .atMost(SOON)
@@ -112,6 +116,21 @@ class PromotionChecksIT {
                     .until(() -> fixture.member(replica).annotations().tags().isEmpty());
             assertThat(replica.replication().isRunning()).isTrue();
             assertThat(replica.queryOne("SELECT @@slave_net_timeout")).contains("47");
+        }
+    }
+
+    @EachVersion
+    void theLeaderRestoresATimeoutThatACrashedRecoveryLowered(ServerDistribution version) {
+        try (FailoverFixture fixture = FailoverFixture.start(version, builder -> builder.replicas(1))) {
+            SandboxServer replica = fixture.server("replica1");
+            replica.execute("SET GLOBAL slave_net_timeout = " + ServerGateway.WARY_CONNECT_SECONDS);
+
+            fixture.operator().command("tag/127.0.0.1/" + replica.port() + "/original-net-timeout/47");
+
+            Awaitility.await().atMost(SOON).untilAsserted(() -> {
+                assertThat(replica.queryOne("SELECT @@slave_net_timeout")).contains("47");
+                assertThat(fixture.member(replica).annotations().tags()).isEmpty();
+            });
         }
     }
 

@@ -40,7 +40,7 @@ public final class PlanExecutor {
         this(lines, blocking, clock, Timeouts.DEFAULT, StepStateStore.NONE);
     }
 
-    /** @param diary for plans that take a server's history away */
+    /** @param diary stores what the next leader needs to finish or undo a step */
     public PlanExecutor(ServerConnections lines, Executor blocking, InstantSource clock, StepStateStore diary) {
         this(lines, blocking, clock, Timeouts.DEFAULT, diary);
     }

@@ -142,11 +142,12 @@ final class ServerStepsRun implements Runnable {
     }
 
     private StepOutcome call(Step step, ServerGateway line) {
-        StepCalls calls = new StepCalls(line, shared);
+        StepCalls calls = new StepCalls(line, shared, this::objection);
         try (CallWatchdog vigil = shared.watch(line, step)) {
             return step.match(calls)
                     .run()
-                    .<StepOutcome>map(reason -> new StepOutcome.Failed(reason, false))
+                    .<StepOutcome>map(reason ->
+                            calls.wasFenced() ? new StepOutcome.Fenced(reason) : new StepOutcome.Failed(reason, false))
                     .orElseGet(StepOutcome::done);
         } catch (ServerException e) {
             return new StepOutcome.Failed(String.valueOf(e.getMessage()), step.changes() && mayHaveHappened(e));

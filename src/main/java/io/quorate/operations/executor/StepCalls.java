@@ -19,6 +19,7 @@ import io.quorate.operations.pseudogtid.LogServer;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.Executor;
+import java.util.function.Supplier;
 
 /** Steps as blocking calls to one server. A call answers with what went wrong, or throws what the server said. */
 final class StepCalls implements Step.Cases<StepCalls.Call> {
@@ -31,15 +32,26 @@ final class StepCalls implements Step.Cases<StepCalls.Call> {
     private final Pause pause;
     private final StepResults readings;
     private final StepStateStore diary;
+    private final Supplier<Optional<String>> guard;
+    private boolean wasFenced;
 
-    /** @param line to the server of the step */
-    StepCalls(ServerGateway line, ServerStepsRun.Shared shared) {
+    /**
+     * @param line to the server of the step
+     * @param guard why the server may no longer be changed; for a step that waits before its change
+     */
+    StepCalls(ServerGateway line, ServerStepsRun.Shared shared, Supplier<Optional<String>> guard) {
+        this.guard = guard;
         this.lines = shared.lines();
         this.line = line;
         this.blocking = shared.blocking();
         this.pause = shared.pause();
         this.readings = shared.readings();
         this.diary = shared.diary();
+    }
+
+    /** Whether the guard stopped the call. */
+    boolean wasFenced() {
+        return wasFenced;
     }
 
     /** Does the step; empty when it succeeded, else why not. */
@@ -65,13 +77,27 @@ final class StepCalls implements Step.Cases<StepCalls.Call> {
 
     @Override
     public Call start(Step.StartReplication step) {
-        return statement(() -> {
-            if (step.isWary() && !sourceAnswers(step.channel())) {
-                line.startReplicationWarily(step.channel());
-            } else {
-                line.startReplication(step.channel(), threads(step.threads()));
-            }
-        });
+        return step.isWary()
+                ? () -> startWithLowTimeout(step)
+                : statement(() -> line.startReplication(step.channel(), threads(step.threads())));
+    }
+
+    /** A source can hang between any check and the replica's handshake, so the timeout is lowered even if it answers now. */
+    private Optional<String> startWithLowTimeout(Step.StartReplication step) throws ServerException {
+        long original = line.netTimeout();
+        boolean mayLower = original > ServerGateway.WARY_CONNECT_SECONDS && diary.keepNetTimeout(step.key(), original);
+        Optional<String> objection = guard.get();
+        if (objection.isPresent()) {
+            wasFenced = true;
+            return objection;
+        }
+        if (mayLower) {
+            line.startReplicationWarily(step.channel());
+            diary.netTimeoutRestored(step.key());
+        } else {
+            line.startReplication(step.channel(), threads(step.threads()));
+        }
+        return Optional.empty();
     }
 
     @Override
@@ -297,18 +323,5 @@ final class StepCalls implements Step.Cases<StepCalls.Call> {
             case IO -> ReplicationThreads.IO;
             case SQL -> ReplicationThreads.SQL;
         };
-    }
-
-    /** An I/O thread keeps a lowered timeout for its reads, so only a source that may hang justifies one. */
-    private boolean sourceAnswers(String channel) throws ServerException {
-        Optional<ReplicationChannel> link = line.readStatus().channel(channel);
-        try {
-            if (link.isPresent()) {
-                lines.to(link.get().source()).ping(Duration.ofMillis(500));
-            }
-            return link.isPresent();
-        } catch (ServerException silent) {
-            return false;
-        }
     }
 }

@@ -12,25 +12,26 @@ import java.util.Optional;
 public interface StepStateStore {
 
     /** Of plans that take no history away. */
-    StepStateStore NONE = new StepStateStore() {
-        @Override
-        public Optional<String> keep(InstanceKey key, GtidSet kept) {
-            return Optional.of("this plan has no store for step state");
-        }
-
-        @Override
-        public void finished(InstanceKey key) {}
-    };
+    StepStateStore NONE = new StepStateStore() {};
 
     /**
      * Returns when what was written outlives this node.
      *
      * @return why it could not be written; empty when it was
      */
-    Optional<String> keep(InstanceKey key, GtidSet kept);
+    default Optional<String> keep(InstanceKey key, GtidSet kept) {
+        return Optional.of("this plan has no store for step state");
+    }
 
     /** The server has its history; what was written is needed no longer. */
-    void finished(InstanceKey key);
+    default void finished(InstanceKey key) {}
+
+    /** Commits the original {@code replica_net_timeout}; false if that failed, and then the value must not be lowered. */
+    default boolean keepNetTimeout(InstanceKey replica, long seconds) {
+        return false;
+    }
+
+    default void netTimeoutRestored(InstanceKey replica) {}
 
     /** A place in one server's log and a place in another's were shown to be the same. */
     default void areSame(InstanceKey one, BinlogCoordinates at, InstanceKey other, BinlogCoordinates otherAt) {}

@@ -64,7 +64,7 @@ public final class RecoveryContext implements AutoCloseable {
         this.lookout =
                 new Lookout(with.gateways().forProbing(assignment.failure().key()), with.operationIo());
         this.work = with.work().begin(assignment.uid());
-        this.executor = new PlanExecutor(lines, with.operationIo(), with.clock());
+        this.executor = new PlanExecutor(lines, with.operationIo(), with.clock(), new LoweredTimeouts(with.log()));
     }
 
     public Assignment assignment() {

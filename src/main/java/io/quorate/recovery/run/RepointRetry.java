@@ -163,7 +163,7 @@ final class RepointRetry {
 
     private CompletionStage<Void> run(Strand steps, StepGuard guard) {
         ServerConnections lines = new ServerConnections(with.gateways());
-        return new PlanExecutor(lines, with.operationIo(), with.clock())
+        return new PlanExecutor(lines, with.operationIo(), with.clock(), new LoweredTimeouts(with.log()))
                 .run(Plan.of(Stage.of("Repoint " + key, steps)), guard, step -> {})
                 .whenComplete((report, error) -> lines.close())
                 .thenAccept(report -> report.strands().forEach(this::record));

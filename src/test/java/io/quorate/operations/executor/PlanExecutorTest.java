@@ -65,6 +65,43 @@ class PlanExecutorTest {
         assertThat(told.subList(0, 3)).allMatch(line -> line.startsWith("db2:3306: "));
     }
 
+    @ParameterizedTest
+    @CsvSource({"true,true,47 restored", "false,true,47", "false,false,47"})
+    void commitsTheOriginalTimeoutBeforeARepointedReplicaStarts(boolean commits, boolean staysLeader, String expected) {
+        StepStateStore store = new StepStateStore() {
+            @Override
+            public boolean keepNetTimeout(InstanceKey replica, long seconds) {
+                told.add(Long.toString(seconds));
+                return commits;
+            }
+
+            @Override
+            public void netTimeoutRestored(InstanceKey replica) {
+                told.add("restored");
+            }
+        };
+        assertThat(run(failover(), StepGuard.OPEN).isDone()).isTrue();
+        told.clear();
+
+        PlanReport report = new PlanExecutor(new ServerConnections(servers), blocking, InstantSource.system(), store)
+                .run(
+                        Plan.of(Stage.of(
+                                "Start",
+                                Strand.of(
+                                        DB3,
+                                        IfItFails.LOSE_IT,
+                                        new Step.StopReplication(DB3, "", Step.Threads.BOTH),
+                                        Step.StartReplication.warily(DB3, "")))),
+                        () -> staysLeader || told.isEmpty() ? Optional.empty() : Optional.of("not the leader"),
+                        step -> {})
+                .toCompletableFuture()
+                .join();
+
+        assertThat(told).containsExactly(expected.split(" "));
+        assertThat(servers.server("db3").isReplicating()).isEqualTo(staysLeader);
+        assertThat(report.fenced().isEmpty()).isEqualTo(staysLeader);
+    }
+
     @Test
     void readingsArePartOfTheReport() {
         PlanReport report = run(

@@ -146,6 +146,11 @@ class RecoveryTest {
     void tellsTheGroupWhoLeadsTheClusterNowAndWhoIsOut() {
         incident.recover();
         assertThat(incident.log.kinds())
+                .filteredOn(kind -> kind.endsWith("Tag"))
+                .as("the original timeout of each repointed replica")
+                .containsExactlyInAnyOrder("PutTag", "DeleteTag", "PutTag", "DeleteTag");
+        assertThat(incident.log.kinds())
+                .filteredOn(kind -> !kind.endsWith("Tag"))
                 .containsExactly(
                         "RegisterDetection",
                         "RegisterRecovery",

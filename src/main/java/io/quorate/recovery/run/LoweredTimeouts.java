@@ -1,0 +1,57 @@
+package io.quorate.recovery.run;
+
+import io.quorate.log.ReplicatedLog;
+import io.quorate.model.InstanceKey;
+import io.quorate.mysql.ServerGateway;
+import io.quorate.mysql.sql.ServerException;
+import io.quorate.operations.executor.StepStateStore;
+import io.quorate.statemachine.NoteChange;
+import java.util.Collections;
+import java.util.Optional;
+import java.util.concurrent.TimeUnit;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Keeps a replica's original {@code replica_net_timeout} in a tag while a recovery lowers it, so that the next leader can
+ * restore it after a crash.
+ */
+public record LoweredTimeouts(ReplicatedLog log) implements StepStateStore {
+    public static final String TAG = "original-net-timeout";
+
+    private static final Logger LOG = LoggerFactory.getLogger(LoweredTimeouts.class);
+
+    @Override
+    public boolean keepNetTimeout(InstanceKey replica, long seconds) {
+        return log.propose(new NoteChange.PutTag(replica, TAG, Long.toString(seconds)))
+                .handle((outcome, failure) -> failure == null && outcome.isDone())
+                .toCompletableFuture()
+                .completeOnTimeout(false, 2, TimeUnit.SECONDS)
+                .join();
+    }
+
+    @Override
+    public void netTimeoutRestored(InstanceKey replica) {
+        var unused = log.propose(new NoteChange.DeleteTag(replica, TAG));
+    }
+
+    /** Blocks. A value that an operator has set since stays. On failure the tag stays for the next attempt. */
+    public void restore(ServerGateway replica) {
+        Optional<Long> original = Optional.ofNullable(log.state()
+                        .notes()
+                        .tags()
+                        .getOrDefault(replica.key(), Collections.emptySortedMap())
+                        .get(TAG))
+                .filter(value -> value.matches("\\d{1,9}"))
+                .map(Long::valueOf);
+        if (original.isEmpty()) {
+            return;
+        }
+        try {
+            replica.restoreNetTimeout(ServerGateway.WARY_CONNECT_SECONDS, original.get());
+            netTimeoutRestored(replica.key());
+        } catch (ServerException e) {
+            LOG.warn("Cannot restore replica_net_timeout on {}: {}", replica.key(), e.getMessage());
+        }
+    }
+}
