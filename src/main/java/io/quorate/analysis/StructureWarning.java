@@ -10,8 +10,8 @@ public enum StructureWarning {
             "a primary has several replicas, but none logs replicated transactions, so none can take over"),
     NO_FAILOVER_SUPPORT(
             "NoFailoverSupportStructureWarning",
-            "a primary's several replicas have neither GTID nor pseudo-GTID nor are binlog servers: those that"
-                    + " are behind cannot be re-pointed"),
+            "a primary's replicas use no GTID, Pseudo-GTID or binlog server, so those that are behind cannot be "
+                    + "repointed"),
     STATEMENT_AND_MIXED_LOGGING_REPLICAS(
             "StatementAndMixedLoggingReplicasStructureWarning",
             "a primary's replicas log in STATEMENT and in MIXED format"),

@@ -22,7 +22,7 @@ import picocli.CommandLine.Command;
         name = "quorate",
         mixinStandardHelpOptions = true,
         versionProvider = Version.class,
-        description = "Watches MySQL replication topologies and repairs them.",
+        description = "Monitors MySQL replication topologies and fails them over.",
         subcommands = {
             ServerCommand.class,
             KvCommand.class,
@@ -35,8 +35,8 @@ import picocli.CommandLine.Command;
         },
         footer = {
             "",
-            "To see it work at once: quorate demo --failover",
-            "To watch your own servers: quorate server --config conf/quorate-sqlite.conf.json"
+            "To run a demo: quorate demo --failover",
+            "To monitor your own servers: quorate server --config conf/quorate-sqlite.conf.json"
         })
 public final class Main implements Runnable {
 

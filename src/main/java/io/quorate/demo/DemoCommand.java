@@ -15,27 +15,30 @@ import picocli.CommandLine.Spec;
 @Command(
         name = "demo",
         mixinStandardHelpOptions = true,
-        description = "Starts a real MySQL topology and three nodes that watch it; nothing else to install.")
+        description = "Starts a MySQL topology and three Quorate nodes that monitor it.")
 public final class DemoCommand implements Callable<Integer> {
 
     @Spec
     @SuppressWarnings("NullAway.Init") // picocli sets it before call()
     private CommandSpec spec;
 
-    @Option(names = "--failover", description = "Kill the primary, show and prove the repair, and end.")
+    @Option(names = "--failover", description = "Kill the primary, show and verify the failover, then exit.")
     private boolean failover;
 
     @Option(
             names = "--kill-leader",
-            description = "Kill the leading node, with --failover at the same moment as the primary.")
+            description = "Kill the Raft leader; with --failover, at the same moment as the primary.")
     private boolean killLeader;
 
     @Option(
             names = "--isolate-dc",
-            description = "Cut off the primary's data center with a writer on each side, and end.")
+            description = "Isolate the primary's data center with a writer on each side, then exit.")
     private boolean isolateDataCenter;
 
-    @Option(names = "--port", defaultValue = "0", description = "Where the page is; 3000 if that is free.")
+    @Option(
+            names = "--port",
+            defaultValue = "0",
+            description = "Port of the web UI. Default: 3000, or another if that is in use.")
     private int port;
 
     @Override

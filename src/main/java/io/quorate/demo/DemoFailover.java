@@ -44,7 +44,7 @@ final class DemoFailover {
             console.say("Killing the Raft leader, " + leader.name() + ", with SIGKILL (process " + leader.pid() + ")");
             leader.kill();
             DemoNode next = group.awaitLeader();
-            console.at(story.millis(clock.instant()), next.name() + " (" + next.id() + ") leads");
+            console.at(story.millis(clock.instant()), next.name() + " (" + next.id() + ") is the new Raft leader");
         }
         if (victims.primary()) {
             prove(awaitRecovery(story), story);

@@ -34,7 +34,7 @@ public enum Placeholder {
     FAILURE_DESCRIPTION(
             "failureDescription",
             "FAILURE_DESCRIPTION",
-            "the diagnosis in words",
+            "description of the diagnosis",
             c -> c.failure().description()),
     COMMAND(
             "command",
@@ -72,7 +72,7 @@ public enum Placeholder {
     IS_DOWNTIMED(
             "isDowntimed",
             "IS_DOWNTIMED",
-            "`true` or `false`: a downtime was announced",
+            "`true` or `false`: the failed server is in downtime",
             c -> c.failure().isDowntimed()),
     AUTO_MASTER_RECOVERY(
             "autoMasterRecovery",
@@ -90,7 +90,7 @@ public enum Placeholder {
             "QUORATE_NODE",
             "the node that runs the hook",
             c -> text(c.node())),
-    RECOVERY_UID("recoveryUID", "RECOVERY_UID", "names the recovery in the audit", HookContext::recoveryUid),
+    RECOVERY_UID("recoveryUID", "RECOVERY_UID", "UID of the recovery", HookContext::recoveryUid),
     IS_SUCCESSFUL(
             "isSuccessful",
             "IS_SUCCESSFUL",
@@ -130,7 +130,7 @@ public enum Placeholder {
             List.of("successorBinlogCoordinates"),
             Optional.of("SUCCESSOR_BINLOG_COORDINATES"),
             "QUORATE_SUCCESSOR_BINLOG_COORDINATES",
-            "where its binary log stood at promotion, `file:position`; absent while unknown",
+            "its binlog coordinates at promotion, `file:position`; absent while unknown",
             c -> c.successor().flatMap(Successor::binlogCoordinates)),
     SUCCESSOR_ALIAS(
             List.of("successorAlias"),

@@ -88,7 +88,7 @@ final class DataTemplate {
                 Shell.run(INITIALIZES_WITHIN, scratch, InstallationFinder.environment(installation), input, command);
         if (!result.isSuccess()) {
             throw new SandboxException(
-                    installation.distribution() + " cannot make a data directory:\n" + result.output());
+                    installation.distribution() + " failed to initialize a data directory:\n" + result.output());
         }
     }
 
@@ -122,7 +122,7 @@ final class DataTemplate {
                     () -> !server.isAlive() || RootConnection.answers(SandboxHost.LOOPBACK.address(), port));
             if (!answers || !server.isAlive()) {
                 throw new SandboxException(
-                        installation.distribution() + " does not take its first accounts:\n" + server.logTail());
+                        installation.distribution() + " failed to create the initial accounts:\n" + server.logTail());
             }
         } finally {
             server.terminate(STARTS_WITHIN);

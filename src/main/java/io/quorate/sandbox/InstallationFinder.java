@@ -62,7 +62,7 @@ final class InstallationFinder {
         if (!Files.exists(archive)) {
             throw new DistributionUnavailable(
                     distribution,
-                    "no " + archive + "; `mvn package` puts it there, or name its folder with -Dquorate.servers=");
+                    "no " + archive + "; `mvn package` downloads it, or set its directory with -Dquorate.servers=");
         }
         try {
             FolderLock.holding(base, () -> {
@@ -96,7 +96,7 @@ final class InstallationFinder {
         Matcher matcher = VERSION.matcher(result.output());
         if (!result.isSuccess() || !matcher.find()) {
             throw new DistributionUnavailable(
-                    found.distribution(), found.server() + " does not run: " + result.lastLine());
+                    found.distribution(), found.server() + " failed to start: " + result.lastLine());
         }
         int version = 10_000 * Integer.parseInt(matcher.group(1))
                 + 100 * Integer.parseInt(matcher.group(2))

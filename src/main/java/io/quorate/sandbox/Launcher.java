@@ -53,7 +53,7 @@ final class Launcher {
     /** Only ever called by the one thread, as is {@link #killAll}: nothing slips through between the two. */
     private static Process startAndRemember(ProcessBuilder program) throws IOException {
         if (isEnding) {
-            throw new IOException("the program is ending");
+            throw new IOException("the JVM is shutting down");
         }
         RUNNING.removeIf(ended -> !ended.isAlive());
         Process process = program.start();
@@ -71,7 +71,7 @@ final class Launcher {
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
         } catch (ExecutionException | TimeoutException e) {
-            throw new SandboxException("Cannot end the servers: " + e.getMessage(), e);
+            throw new SandboxException("Cannot stop the servers: " + e.getMessage(), e);
         }
     }
 

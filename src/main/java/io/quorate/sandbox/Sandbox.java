@@ -67,7 +67,7 @@ public final class Sandbox implements AutoCloseable {
         this.folder = Files.createTempDirectory(folders.work(), FOLDER_PREFIX);
         OURS.add(folder);
         this.ownership = FolderLock.tryHold(folder.resolve("owner"))
-                .orElseThrow(() -> new SandboxException("Cannot own " + folder));
+                .orElseThrow(() -> new SandboxException("Cannot take ownership of " + folder));
         this.shutdownHook = new Thread(this::removeAtExit, "sandbox-cleanup");
         Runtime.getRuntime().addShutdownHook(shutdownHook);
     }

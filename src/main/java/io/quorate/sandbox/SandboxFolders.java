@@ -51,7 +51,7 @@ public record SandboxFolders(Path archives, Path cache, Path work) {
             Path parent = program.getParent();
             return parent == null ? program : parent;
         } catch (URISyntaxException e) {
-            throw new SandboxException("Cannot tell where the program lies: " + e.getMessage(), e);
+            throw new SandboxException("Cannot locate the installation directory: " + e.getMessage(), e);
         }
     }
 }

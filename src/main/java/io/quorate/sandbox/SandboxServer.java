@@ -42,13 +42,13 @@ public final class SandboxServer implements AutoCloseable {
     /** Starts it, also after {@link #stop} or {@link #kill}, and returns when it answers as root. */
     public void start() {
         if (isRunning()) {
-            throw new SandboxException(this + " runs already");
+            throw new SandboxException(this + " is already running");
         }
         ServerProcess started = launch();
         boolean answers = Poll.until(
                 STARTS_WITHIN, () -> !started.isAlive() || RootConnection.answers(host.address(), directPort));
         if (!answers || !started.isAlive()) {
-            String reason = started.isAlive() ? "does not answer within a minute" : "ended at once";
+            String reason = started.isAlive() ? "accepted no connection within a minute" : "exited during start-up";
             throw new SandboxException(this + " " + reason + "; end of its log:\n" + started.logTail());
         }
     }
@@ -118,7 +118,7 @@ public final class SandboxServer implements AutoCloseable {
                 statement.execute(sql);
             }
         } catch (SQLException e) {
-            throw new SandboxException(this + " refuses: " + e.getMessage(), e);
+            throw new SandboxException(this + " returned an error: " + e.getMessage(), e);
         }
     }
 
@@ -158,7 +158,7 @@ public final class SandboxServer implements AutoCloseable {
                 ResultSet rows = statement.executeQuery(sql)) {
             return rows.next() ? Optional.ofNullable(column.of(rows)) : Optional.empty();
         } catch (SQLException e) {
-            throw new SandboxException(this + " does not answer `" + sql + "`: " + e.getMessage(), e);
+            throw new SandboxException(this + " failed to run `" + sql + "`: " + e.getMessage(), e);
         }
     }
 

@@ -65,7 +65,7 @@ final class ServerArchive {
         }
         Path server = base.resolve("bin/mariadbd");
         if (!Files.exists(server) || !server.toFile().setExecutable(true)) {
-            throw new IOException("no server for Linux in it");
+            throw new IOException("the archive has no Linux server");
         }
     }
 }

@@ -68,7 +68,7 @@ final class ServerProcess {
     void kill() {
         process.destroyForcibly();
         if (!awaitEnd(DIES_WITHIN)) {
-            throw new SandboxException("Process " + pid() + " survives SIGKILL");
+            throw new SandboxException("Process " + pid() + " is still running after SIGKILL");
         }
     }
 
@@ -79,7 +79,7 @@ final class ServerProcess {
     void freeze() {
         signal("STOP");
         if (!Poll.until(STOPS_WITHIN, this::isFrozen)) {
-            throw new SandboxException("Process " + pid() + " goes on after SIGSTOP");
+            throw new SandboxException("Process " + pid() + " is still running after SIGSTOP");
         }
     }
 
@@ -92,7 +92,7 @@ final class ServerProcess {
         try (Stream<Path> threads = Files.list(Path.of("/proc", String.valueOf(pid()), "task"))) {
             return threads.allMatch(ServerProcess::isStopped);
         } catch (IOException e) {
-            throw new SandboxException("Cannot see the threads of process " + pid() + ": " + e.getMessage(), e);
+            throw new SandboxException("Cannot list the threads of process " + pid() + ": " + e.getMessage(), e);
         }
     }
 

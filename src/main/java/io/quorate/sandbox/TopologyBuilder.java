@@ -97,8 +97,8 @@ public final class TopologyBuilder {
         specs.put(SandboxTopology.PRIMARY, primary.apply(common));
         for (ReplicaSpec replica : replicas) {
             if (!specs.containsKey(replica.source()) || specs.containsKey(replica.name())) {
-                throw new SandboxException("Replica " + replica.name() + " has a name twice used, or its source "
-                        + replica.source() + " is not described before it");
+                throw new SandboxException("Replica " + replica.name() + " has a duplicate name, or its source "
+                        + replica.source() + " is not declared before it");
             }
             specs.put(replica.name(), readOnly(replica.server().apply(common)));
         }

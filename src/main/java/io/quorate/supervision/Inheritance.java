@@ -93,7 +93,7 @@ final class Inheritance {
     /** Its timeline tells how it left the servers; what is wrong with them is diagnosed like any other failure. */
     private void giveUp(RecoveryRecord broken, Map<InstanceKey, Observation> observations, Instant now) {
         AbandonRecovery closing = Abandonment.of(broken, now);
-        LOG.warn("Recovery {} was interrupted and will not be resumed: {}", broken.uid(), closing.reason());
+        LOG.warn("Recovery {} was interrupted and will not be resumed: {}", broken.id(), closing.reason());
         List<RecordSteps.Step> steps = new ArrayList<>();
         steps.add(new RecordSteps.Step(
                 now,
@@ -122,7 +122,7 @@ final class Inheritance {
     private void letGo(RecoveryRecord owed, Instant now) {
         String sentence = "the post-recovery hooks may not have run: node " + owed.node()
                 + " stopped, and there was no other leader within " + HOOKS_WITHIN.toMinutes() + " minutes";
-        LOG.warn("Recovery {}: {}", owed.uid(), sentence);
+        LOG.warn("Recovery {}: {}", owed.id(), sentence);
         tell(new RecordSteps(owed.uid(), List.of(new RecordSteps.Step(now, sentence))));
         tell(new SettleHooks(owed.uid()));
     }

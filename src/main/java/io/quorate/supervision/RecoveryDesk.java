@@ -298,7 +298,7 @@ final class RecoveryDesk {
 
     /** Nobody else would: to the log it is this leader's. Carried on once, so that a fault that comes again has an end. */
     private void close(RecoveryRecord open, Running ended, Topology topology, Instant now) {
-        context.getLog().warn("Recovery {} of {} exited without recording a result", open.uid(), ended.key());
+        context.getLog().warn("Recovery {} of {} exited without recording a result", open.id(), ended.key());
         if (ended.isRest() || topology.member(ended.key()).isEmpty()) {
             environment.recovery().log().propose(Abandonment.of(open, now));
         } else {

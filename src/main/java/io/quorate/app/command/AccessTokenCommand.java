@@ -26,8 +26,8 @@ import picocli.CommandLine.Spec;
 @Command(
         name = "access-token",
         mixinStandardHelpOptions = true,
-        description = "Makes an access token (AuthenticationMethod \"token\") on the running node of a configuration"
-                + " file. Its holder opens /web/access-token?publicToken=… in time.")
+        description = "Creates an access token on the running node (AuthenticationMethod \"token\"). Redeem it at "
+                + "/web/access-token?publicToken=… within AccessTokenUseExpirySeconds.")
 public final class AccessTokenCommand implements Callable<Integer> {
 
     private static final Duration LIMIT = Duration.ofSeconds(20);
@@ -43,10 +43,10 @@ public final class AccessTokenCommand implements Callable<Integer> {
             names = {"-owner", "--owner"},
             required = true,
             paramLabel = "NAME",
-            description = "Whom it is for.")
+            description = "The token's owner.")
     private String owner = "";
 
-    @Option(names = "--reentrant", description = "It can be used any number of times, and does not expire.")
+    @Option(names = "--reentrant", description = "Make the token reusable, with no expiry.")
     private boolean isReentrant;
 
     @Override
@@ -84,7 +84,7 @@ public final class AccessTokenCommand implements Callable<Integer> {
             return c.get(RaftKeys.HTTP_ADVERTISE);
         }
         if (!c.get(ProcessKeys.LISTEN_SOCKET).isEmpty()) {
-            throw new IOException("the node listens at a socket; ask it: curl -X POST --unix-socket "
+            throw new IOException("the node listens on a Unix socket; run: curl -X POST --unix-socket "
                     + c.get(ProcessKeys.LISTEN_SOCKET) + " http://localhost/api/generate-access-token/NAME");
         }
         String host = ToHttp.settings(c).listenHost();

@@ -21,7 +21,10 @@ public final class CheckConfigCommand implements Callable<Integer> {
     @SuppressWarnings("NullAway.Init") // picocli sets it before call()
     private CommandSpec spec;
 
-    @Parameters(paramLabel = "FILE", arity = "0..*", description = "Files, each laid over the ones before.")
+    @Parameters(
+            paramLabel = "FILE",
+            arity = "0..*",
+            description = "Configuration files; later files override earlier ones.")
     private List<Path> files = List.of();
 
     @Override

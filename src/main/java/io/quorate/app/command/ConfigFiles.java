@@ -17,8 +17,9 @@ public final class ConfigFiles {
     @Option(
             names = {"-config", "--config", "-c"},
             paramLabel = "FILE",
-            description = "Configuration file (JSON); several are laid over each other."
-                    + " Without it: /etc, ./conf and . are looked through.")
+            description =
+                    "Configuration file (JSON); later files override earlier ones. Default: the files in /etc, ./conf and"
+                            + " the current directory.")
     private List<Path> files = List.of();
 
     /** The configuration; empty after its errors were printed. Warnings are printed either way. */

@@ -36,7 +36,7 @@ final class HookTrial {
             out.accept(point.key() + (hooks.isEmpty() ? ": no hooks" : ""));
             hooks.forEach(this::list);
         }
-        out.accept("Nothing was run. To run those of one list: --event PreFailoverProcesses; of all: --event all.");
+        out.accept("Nothing was run. Use --event PreFailoverProcesses to run one list, or --event all.");
     }
 
     private void list(Hook hook) {

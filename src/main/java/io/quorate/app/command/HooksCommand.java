@@ -26,7 +26,7 @@ import picocli.CommandLine.Spec;
 @Command(
         name = "hooks",
         mixinStandardHelpOptions = true,
-        description = "Tries the hooks of a configuration file (…Processes) with an event that did not happen.")
+        description = "Tests the configured hooks (…Processes) with a sample event.")
 public final class HooksCommand implements Runnable {
 
     private static final int USUAL_PORT = 3306;
@@ -43,8 +43,8 @@ public final class HooksCommand implements Runnable {
     @Command(
             mixinStandardHelpOptions = true,
             description = {
-                "Without --event: lists the hooks with their texts filled in, and runs nothing. With it: runs them for"
-                        + " real, on this machine, and prints how each ended; exit code 1 when one failed.",
+                "Without --event, lists the hooks with their placeholders expanded. With --event, runs them on this "
+                        + "machine and prints each result; the exit code is 1 if a hook fails.",
                 "The hooks receive the command " + SampleEvent.COMMAND
                         + " and fictitious names for the failed server and its successor."
             })
@@ -53,18 +53,14 @@ public final class HooksCommand implements Runnable {
             @Option(
                             names = "--event",
                             paramLabel = "KEY",
-                            description =
-                                    "Run the hooks of this list, such as PreFailoverProcesses; all: of every list.")
+                            description = "Run the hooks of this list, such as PreFailoverProcesses, or all.")
                     Optional<String> event,
-            @Option(
-                            names = "--set",
-                            paramLabel = "NAME",
-                            description = "The hooks of clusters whose policy names this one of HookSets.")
+            @Option(names = "--set", paramLabel = "NAME", description = "Use this entry of HookSets.")
                     Optional<String> set,
-            @Option(names = "--dry-run", description = "Run nothing in spite of --event.") boolean isDry,
+            @Option(names = "--dry-run", description = "Only list the hooks, even with --event.") boolean isDry,
             @Option(names = "--failed", paramLabel = "HOST[:PORT]", description = "The server that failed.")
                     Optional<String> failed,
-            @Option(names = "--successor", paramLabel = "HOST[:PORT]", description = "The one that took over.")
+            @Option(names = "--successor", paramLabel = "HOST[:PORT]", description = "The promoted server.")
                     Optional<String> successor,
             @Option(names = "--alias", paramLabel = "NAME", description = "Alias of the cluster.")
                     Optional<String> alias,
@@ -72,7 +68,7 @@ public final class HooksCommand implements Runnable {
                             names = "--wait",
                             paramLabel = "SECONDS",
                             defaultValue = "60",
-                            description = "Wait so long for hooks that nobody waits for. Default: ${DEFAULT-VALUE}.")
+                            description = "How long to wait for asynchronous hooks. Default: ${DEFAULT-VALUE}.")
                     int wait) {
         CommandLine line = spec.commandLine();
         List<HookPoint> points = points(event);

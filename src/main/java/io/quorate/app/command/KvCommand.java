@@ -33,7 +33,7 @@ import picocli.CommandLine.Spec;
         name = "kv",
         aliases = "hraftd",
         mixinStandardHelpOptions = true,
-        description = "Runs a node of a key-value store that several nodes agree on; takes hraftd's options.")
+        description = "Runs a node of a replicated key-value store; accepts hraftd's options.")
 public final class KvCommand implements Callable<Integer> {
 
     @Spec

@@ -30,30 +30,33 @@ final class NodeClient {
     @Option(
             names = {"-u", "--url"},
             paramLabel = "URL",
-            description = "Any node of the group, such as http://node1:3000. Default: the first of QUORATE_API or"
-                    + " ORCHESTRATOR_API, else http://127.0.0.1:3000.")
+            description =
+                    "Any node of the Raft cluster, such as http://node1:3000. Default: the first of QUORATE_API or "
+                            + "ORCHESTRATOR_API, else http://127.0.0.1:3000.")
     private Optional<String> url = Optional.empty();
 
     @Option(
             names = "--user",
             paramLabel = "NAME:PASSWORD",
-            description = "Who asks. Default: QUORATE_AUTH_USER and QUORATE_AUTH_PASSWORD, or ORCHESTRATOR_….")
+            description =
+                    "Credentials for basic authentication. Default: QUORATE_AUTH_USER and QUORATE_AUTH_PASSWORD, or "
+                            + "ORCHESTRATOR_….")
     private Optional<String> user = Optional.empty();
 
     @Option(
             names = "--ca",
             paramLabel = "FILE",
             description =
-                    "Certificates to trust with https, PEM or a store. Default: QUORATE_CA, else those of the JDK.")
+                    "Trusted CA certificates, as PEM or a key store. Default: QUORATE_CA, or the JDK's trust store.")
     private Optional<String> authorities = Optional.empty();
 
     @Option(
             names = "--cert",
             paramLabel = "FILE",
-            description = "Certificate to show to nodes that ask for one, PEM or a store. Default: QUORATE_CERT.")
+            description = "Client certificate, as PEM or a key store. Default: QUORATE_CERT.")
     private Optional<String> certificate = Optional.empty();
 
-    @Option(names = "--key", paramLabel = "FILE", description = "Its key, PEM. Default: QUORATE_KEY.")
+    @Option(names = "--key", paramLabel = "FILE", description = "Client private key, as PEM. Default: QUORATE_KEY.")
     private Optional<String> key = Optional.empty();
 
     /** What the node answers to a question. */

@@ -15,7 +15,7 @@ import picocli.CommandLine.Spec;
 @Command(
         name = "raft",
         mixinStandardHelpOptions = true,
-        description = "Shows and changes the group of nodes. Any node can be asked; the leader carries it out.",
+        description = "Shows and changes the Raft cluster. Any node forwards changes to the leader.",
         subcommands = {RecoverCommand.class, SkipEntryCommand.class})
 public final class RaftCommand implements Runnable {
 
@@ -30,10 +30,10 @@ public final class RaftCommand implements Runnable {
         spec.commandLine().usage(spec.commandLine().getOut());
     }
 
-    @Command(mixinStandardHelpOptions = true, description = "Shows the group as one node knows it.")
+    @Command(mixinStandardHelpOptions = true, description = "Shows one node's view of the Raft cluster.")
     int status(
             @Mixin NodeClient node,
-            @Option(names = "--json", description = "As the interface tells it.") boolean isJson)
+            @Option(names = "--json", description = "Print the API's JSON response.") boolean isJson)
             throws IOException, InterruptedException {
         JsonNode status = node.get("");
         return say(isJson ? status.toPrettyString() : StatusTable.of(status));
@@ -71,7 +71,7 @@ public final class RaftCommand implements Runnable {
 
     @Command(
             mixinStandardHelpOptions = true,
-            description = "Says how much a node is preferred as leader: leadership moves to the highest that keeps up.")
+            description = "Sets a node's priority. Leadership moves to the caught-up node with the highest priority.")
     int prefer(
             @Mixin NodeClient node,
             @Parameters(paramLabel = "NODE", description = MEMBER) String id,
@@ -80,17 +80,20 @@ public final class RaftCommand implements Runnable {
         return say(node.change("POST", "/members/" + NodeClient.path(id) + "/priority/" + priority, Optional.empty()));
     }
 
-    @Command(mixinStandardHelpOptions = true, description = "Makes another node lead.")
+    @Command(mixinStandardHelpOptions = true, description = "Transfers leadership to another node.")
     int transfer(
             @Mixin NodeClient node,
-            @Parameters(arity = "0..1", paramLabel = "NODE", description = MEMBER + " Default: whoever has most.")
+            @Parameters(
+                            arity = "0..1",
+                            paramLabel = "NODE",
+                            description = MEMBER + " Default: the most up-to-date voter.")
                     Optional<String> id)
             throws IOException, InterruptedException {
         String path = id.map(to -> "/transfer/" + NodeClient.path(to)).orElse("/transfer");
         return say(node.change("POST", path, Optional.empty()));
     }
 
-    @Command(mixinStandardHelpOptions = true, description = "Makes the node that is asked store its state now.")
+    @Command(mixinStandardHelpOptions = true, description = "Takes a snapshot on the node at --url.")
     int snapshot(@Mixin NodeClient node) throws IOException, InterruptedException {
         return say(node.change("POST", "/snapshot", Optional.empty()));
     }

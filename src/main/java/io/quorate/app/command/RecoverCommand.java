@@ -15,9 +15,8 @@ import picocli.CommandLine.Spec;
 @Command(
         name = "recover",
         mixinStandardHelpOptions = true,
-        description =
-                "Makes a stopped node the only member of a new group, with the state that it has. For a group whose"
-                        + " majority is lost for good; changes that this node never received are lost.")
+        description = "Makes a stopped node the only member of a new Raft cluster, after a permanent loss of quorum. "
+                + "Changes that this node never received are lost.")
 final class RecoverCommand implements Callable<Integer> {
 
     @Spec
@@ -29,7 +28,7 @@ final class RecoverCommand implements Callable<Integer> {
 
     @Option(
             names = "--accept-data-loss",
-            description = "Do it. Without this, only what would be done, and lost, is told.")
+            description = "Apply the change. Without this option, the command only reports what would be lost.")
     private boolean isAccepted;
 
     @Override

@@ -19,7 +19,7 @@ import picocli.CommandLine.Spec;
         name = "server",
         aliases = "http",
         mixinStandardHelpOptions = true,
-        description = "Runs a node: watches, answers, repairs.")
+        description = "Runs a node: monitors servers, serves the API and runs recoveries.")
 public final class ServerCommand implements Callable<Integer> {
 
     @Spec

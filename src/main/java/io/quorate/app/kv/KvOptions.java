@@ -46,7 +46,7 @@ public final class KvOptions {
     @Option(
             names = {"-rjoin", "--rjoin"},
             paramLabel = "HOST:PORT,…",
-            description = "HTTP addresses of nodes to join. Without it: found a group.")
+            description = "HTTP addresses of nodes to join. Default: start a new Raft cluster.")
     private String join = "";
 
     @Option(
@@ -58,7 +58,7 @@ public final class KvOptions {
     @Option(
             names = {"-hadv", "--hadv", "-radv", "--radv"},
             hidden = true,
-            description = "Accepted; nothing ever used them.")
+            description = "Ignored, as in hraftd.")
     private List<String> ignored = List.of();
 
     @Option(

@@ -65,7 +65,7 @@ public final class Certificates {
                 LOG.info("HTTPS: certificates were read again [file={}]", files.certificate());
             }
         } catch (IOException | IllegalArgumentException e) {
-            LOG.warn("HTTPS goes on with the former certificates: {}", Failures.sentence(e));
+            LOG.warn("Certificate reload failed; HTTPS keeps the previous certificates: {}", Failures.sentence(e));
         }
         return loaded.context();
     }

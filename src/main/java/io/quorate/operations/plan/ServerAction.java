@@ -334,7 +334,7 @@ public sealed interface ServerAction {
     record TakeCopy(InstanceKey donor) implements ServerAction {
         @Override
         public String describe() {
-            return "DELETE ALL ITS DATA, copy those of " + donor + ", and come back";
+            return "DELETE ALL ITS DATA, clone " + donor + ", and restart";
         }
 
         /** Terabytes take hours. */

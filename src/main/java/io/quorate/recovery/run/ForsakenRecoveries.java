@@ -50,7 +50,7 @@ public final class ForsakenRecoveries {
             int round = rounds.getOrDefault(recovery.uid(), 0) + 1;
             now.put(recovery.uid(), round);
             if (round >= (recovery.epoch() == present.epoch() ? PATIENCE : PATIENCE_WITH_HEIRS)) {
-                LOG.warn("Recovery {} exited without recording a result; marking it as abandoned", recovery.uid());
+                LOG.warn("Recovery {} exited without recording a result; marking it as abandoned", recovery.id());
                 var unused = log.propose(Abandonment.of(recovery, clock.instant()));
             }
         }

@@ -77,13 +77,14 @@ final class StepJournal {
             batch = List.copyOf(waiting);
             waiting.clear();
         }
-        batch.forEach(step -> LOG.info("recovery [uid={}] {}", uid, step.message()));
+        String id = shortId(uid, log);
+        batch.forEach(step -> LOG.info("Recovery {}: {}", id, step.message()));
         log.propose(new RecordSteps(uid, batch)).whenComplete(this::written);
     }
 
     private void written(@Nullable Outcome outcome, @Nullable Throwable error) {
         if (error != null) {
-            LOG.warn("recovery steps not recorded [uid={}] {}", uid, error.getMessage());
+            LOG.warn("Failed to record steps of recovery {}: {}", shortId(uid, log), error.getMessage());
         }
         CompletableFuture<Void> all;
         boolean isAll;
@@ -97,5 +98,14 @@ final class StepJournal {
         } else {
             write();
         }
+    }
+
+    /** The recovery's number, or its UID if the history no longer has it. */
+    static String shortId(String uid, ReplicatedLog log) {
+        return log.state()
+                .recoveries()
+                .recovery(uid)
+                .map(recovery -> Long.toString(recovery.id()))
+                .orElse(uid);
     }
 }

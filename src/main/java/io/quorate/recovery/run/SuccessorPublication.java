@@ -25,7 +25,7 @@ final class SuccessorPublication {
         Consumer<String> report = reason -> {
             String message = "Publishing the new primary failed: " + reason
                     + ". Correct the cause, then run submit-masters-to-kv-stores";
-            LOG.warn("Recovery {}: {}", wanted.uid(), message);
+            LOG.warn("Recovery {}: {}", StepJournal.shortId(wanted.uid(), log), message);
             timeline.accept(message);
         };
         wanted.puts().keySet().stream()

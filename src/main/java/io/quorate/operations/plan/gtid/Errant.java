@@ -46,7 +46,7 @@ public record Errant(Instance instance, OracleGtidSet errant) {
                 RefusalCode.NO_GTID,
                 instance.key()
                         + (instance.version().isMariaDb()
-                                ? " is a MariaDB server; errant transactions are located and repaired on MySQL alone"
+                                ? " is a MariaDB server; errant transactions are located and repaired only on MySQL"
                                 : " does not use GTIDs (gtid_mode is '"
                                         + instance.gtid().mode() + "')"));
     }

@@ -67,7 +67,7 @@ record Rebuild(Rejoin asked) {
     /** Until 8.0.36 both had to be of the very same version, since then of the same line. */
     static Optional<String> reasonAgainst(ServerVersion taker, ServerVersion donor) {
         if (!taker.isAtLeast(8, 0, 17)) {
-            return Optional.of("MySQL can be cloned from 8.0.17 on, and this is " + taker);
+            return Optional.of("cloning needs MySQL 8.0.17 or later, and this is " + taker);
         }
         boolean isSameLine = taker.line().equals(donor.line());
         boolean isSame = isSameLine && taker.patch() == donor.patch();

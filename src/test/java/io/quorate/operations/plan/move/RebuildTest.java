@@ -26,7 +26,7 @@ class RebuildTest {
         assertThat(planned(rebuild, QUARANTINED)).isEqualTo("""
                 1. Replace all data of db1:3306
                    db1:3306: check that db3:3306 can be a clone donor, installing the clone plugin if it is missing
-                   db1:3306: DELETE ALL ITS DATA, copy those of db3:3306, and come back
+                   db1:3306: DELETE ALL ITS DATA, clone db3:3306, and restart
                 2. Place db1:3306 below db2:3306
                    db1:3306: make it read-only
                    db1:3306: stop replication
@@ -62,11 +62,11 @@ class RebuildTest {
     @Test
     void nobodyIsAskedForACopyWhoHoldsSomethingElse() {
         assertThat(planned(rebuild, QUARANTINED.replace("+ db3", "+ db3 delay=1h")))
-                .contains("copy those of db4:3306");
+                .contains("clone db4:3306");
         assertThat(planned(rebuild, QUARANTINED.replace("+ db3", "+ db3 stopped")))
-                .contains("copy those of db4:3306");
+                .contains("clone db4:3306");
         assertThat(planned(rebuild, QUARANTINED.replace("+ db3", "+ db3 version=8.0.30")))
-                .contains("copy those of db4:3306");
+                .contains("clone db4:3306");
     }
 
     @Test
@@ -76,7 +76,7 @@ class RebuildTest {
                 db1 gtid=1-907 read-only
                 """;
         assertThat(planned(rebuild, alone))
-                .contains("copy those of db2:3306")
+                .contains("clone db2:3306")
                 .contains("set the replication account from the credentials on the server");
         assertThat(refusal(rebuild, alone.replace("primary", "primary no-credentials")))
                 .startsWith("nobody: db2:3306 has no running replica whose replication account");
@@ -109,7 +109,7 @@ class RebuildTest {
     @Test
     void bothHaveToBeOfAVersionThatCan() {
         assertThat(refusal(rebuild, "* version=8.0.16\n" + QUARANTINED))
-                .startsWith("nobody: no clone donor is available for db1:3306: MySQL can be cloned from 8.0.17 on");
+                .startsWith("nobody: no clone donor is available for db1:3306: cloning needs MySQL 8.0.17 or later");
         assertThat(refusal(rebuild, QUARANTINED.replace("db1", "db1 version=8.0.32")))
                 .contains("8.0.32 cannot clone 8.0.31");
         assertThat(Rebuild.reasonAgainst(version("8.0.41"), version("8.0.37"))).isEmpty();
