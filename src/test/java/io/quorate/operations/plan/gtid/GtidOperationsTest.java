@@ -64,8 +64,8 @@ class GtidOperationsTest {
         assertThat(code(plan(ERRANT, new ForgetErrant(key("db1"))))).isEqualTo(RefusalCode.NOT_A_REPLICA);
         assertThat(steps(plan("* mariadb\ndb1\n+ db2", new InjectErrant(key("db2"), 1000))))
                 .containsExactly(
-                        "refused: db2:3306 is a MariaDB server; errant transactions are located and repaired on"
-                                + " MySQL alone");
+                        "refused: db2:3306 is a MariaDB server; errant transactions are located and repaired only on"
+                                + " MySQL");
         assertThat(code(plan("* mariadb\ndb1\n+ db2", new ForgetErrant(key("db2")))))
                 .isEqualTo(RefusalCode.NO_GTID);
     }
