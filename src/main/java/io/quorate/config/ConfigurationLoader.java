@@ -7,7 +7,6 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
-import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
@@ -58,7 +57,7 @@ public final class ConfigurationLoader {
             complete &= source.isComplete();
         }
         Configuration given = merge.merged();
-        noteUnimplemented(given, findings);
+        warnOfUnsupported(given, findings);
         Configuration withCredentials = new CredentialsStep(surroundings, reader, findings).apply(given);
         Configuration configuration =
                 Normalization.normalize(withCredentials, findings).withSecretVariables(reader.secretVariables());
@@ -74,23 +73,13 @@ public final class ConfigurationLoader {
         return surroundings.workingDirectory().resolve(file);
     }
 
-    private static void noteUnimplemented(Configuration given, Findings findings) {
-        List<Key<?>> keys = given.given().stream()
-                .<Key<?>>map(Catalogue::get)
-                .filter(key -> key.status() instanceof Status.NotYet)
-                .filter(key -> !given.get(key).equals(key.initial()))
-                .toList();
-        for (Key<?> key : keys) {
-            ((Status.NotYet) key.status())
-                    .meanwhile()
-                    .ifPresent(instead -> findings.warning(
-                            given.place(key), key.name(), key.name() + " is not implemented yet: " + instead));
-        }
-        if (!keys.isEmpty()) {
-            findings.warning(
-                    Optional.empty(),
-                    "ignored because they are not implemented: "
-                            + keys.stream().map(Key::name).collect(Collectors.joining(", ")));
+    private static void warnOfUnsupported(Configuration given, Findings findings) {
+        for (String name : given.given()) {
+            Key<?> key = Catalogue.get(name);
+            if (key.status() instanceof Status.Unsupported feature
+                    && !given.get(key).equals(key.initial())) {
+                findings.warning(given.place(key), name, name + " is unsupported and ignored. " + feature.reason());
+            }
         }
     }
 }

@@ -23,10 +23,11 @@ public record Settings(
         Tls tls,
         Probing probing,
         Names names,
-        Optional<InetAddress> bindAddress) {
+        Optional<InetAddress> bindAddress,
+        Options options) {
 
     public Settings(String user, Secret password, TimeLimits limits, Tls tls, Probing probing, Names names) {
-        this(user, password, limits, tls, probing, names, Optional.empty());
+        this(user, password, limits, tls, probing, names, Optional.empty(), Options.DEFAULT);
     }
 
     /** @param address an IP address; empty to let the system choose */
@@ -34,7 +35,7 @@ public record Settings(
         try {
             Optional<InetAddress> local =
                     address.isEmpty() ? Optional.empty() : Optional.of(InetAddress.getByName(address));
-            return new Settings(user, password, limits, tls, probing, names, local);
+            return new Settings(user, password, limits, tls, probing, names, local, options);
         } catch (UnknownHostException e) {
             throw new IllegalArgumentException("MySQLTopologyBindAddress: " + address + " is not an IP address", e);
         }
@@ -46,19 +47,33 @@ public record Settings(
     }
 
     public Settings with(TimeLimits newLimits) {
-        return new Settings(user, password, newLimits, tls, probing, names, bindAddress);
+        return new Settings(user, password, newLimits, tls, probing, names, bindAddress, options);
     }
 
     public Settings with(Tls newTls) {
-        return new Settings(user, password, limits, newTls, probing, names, bindAddress);
+        return new Settings(user, password, limits, newTls, probing, names, bindAddress, options);
     }
 
     public Settings with(Probing newProbing) {
-        return new Settings(user, password, limits, tls, newProbing, names, bindAddress);
+        return new Settings(user, password, limits, tls, newProbing, names, bindAddress, options);
     }
 
     public Settings with(Names newNames) {
-        return new Settings(user, password, limits, tls, probing, newNames, bindAddress);
+        return new Settings(user, password, limits, tls, probing, newNames, bindAddress, options);
+    }
+
+    public Settings with(Options newOptions) {
+        return new Settings(user, password, limits, tls, probing, names, bindAddress, newOptions);
+    }
+
+    /**
+     * @param tlsRequirementTtl {@code TLSCacheTTLFactor} poll intervals; zero for no expiry
+     * @param maxPacketBytes {@code MySQLTopologyMaxAllowedPacket}; zero or less for the server's limit
+     * @param skipBinlogServerUnresolveCheck {@code SkipBinlogServerUnresolveCheck}
+     */
+    public record Options(Duration tlsRequirementTtl, int maxPacketBytes, boolean skipBinlogServerUnresolveCheck) {
+
+        public static final Options DEFAULT = new Options(Duration.ofSeconds(500), -1, true);
     }
 
     /**
@@ -121,8 +136,6 @@ public record Settings(
      * What a probe asks beyond what servers know by themselves.
      *
      * @param queries only those that are configured, each with one row as its answer
-     * @param trustReplicaList {@code DiscoverByShowSlaveHosts}: if the list of replicas names any, others are not
-     *     looked for among the threads
      * @param skipMaxScaleCheck {@code SkipMaxScaleCheck}
      * @param dataCenter {@code DataCenterPattern}: its first group, on the host name; so the next two
      * @param region {@code RegionPattern}
@@ -130,21 +143,21 @@ public record Settings(
      */
     public record Probing(
             Map<Question, String> queries,
-            boolean trustReplicaList,
+
             boolean skipMaxScaleCheck,
             Optional<UserPattern> dataCenter,
             Optional<UserPattern> region,
             Optional<UserPattern> environment) {
 
         public static final Probing DEFAULT =
-                new Probing(Map.of(), false, true, Optional.empty(), Optional.empty(), Optional.empty());
+                new Probing(Map.of(), true, Optional.empty(), Optional.empty(), Optional.empty());
 
         public Probing {
             queries = Map.copyOf(queries);
         }
 
         public Probing with(Map<Question, String> newQueries) {
-            return new Probing(newQueries, trustReplicaList, skipMaxScaleCheck, dataCenter, region, environment);
+            return new Probing(newQueries, skipMaxScaleCheck, dataCenter, region, environment);
         }
     }
 
@@ -173,6 +186,8 @@ public record Settings(
             DEFAULT,
             /** The canonical name in DNS. */
             CNAME,
+            /** As {@link #CNAME}, and reverse DNS for an IP address. */
+            ADDR,
             /** The address in DNS, IPv4 if there is one. */
             IP
         }

@@ -83,12 +83,9 @@ public final class BackendKeys {
             .from(Origin.QUORATE)
             .restart()
             .says("On a shared backend, how long the leader may be silent before another node takes over.");
-    public static final Key<Integer> MYSQL_CONNECT_TIMEOUT_SECONDS = AREA.count("MySQLConnectTimeoutSeconds", 2)
-            .restart()
-            .atLeast(1)
-            .says("Connect timeout for monitored servers.");
+    public static final Key<Integer> MYSQL_CONNECT_TIMEOUT_SECONDS =
+            AREA.count("MySQLConnectTimeoutSeconds", 2).atLeast(1).says("Connect timeout for monitored servers.");
     public static final Key<Integer> MYSQL_CONNECTION_LIFETIME_SECONDS = AREA.count("MySQLConnectionLifetimeSeconds", 0)
-            .restart()
             .says("Maximum age of a connection to a monitored server; 0 = no limit.");
     public static final Key<Integer> INSTANCE_WRITE_BUFFER_SIZE = AREA.integer("InstanceWriteBufferSize", 100)
             .restart()

@@ -9,43 +9,33 @@ public final class ClassificationKeys {
     static final Area AREA = new Area("Classification and health of servers");
 
     public static final Key<String> REPLICATION_LAG_QUERY = AREA.text("ReplicationLagQuery")
-            .restart()
             .says("Query on a replica that returns its lag in seconds, such as one on a heartbeat table."
                     + " Replaces the lag that the server reports.");
     public static final Key<Map<String, String>> CLUSTER_NAME_TO_ALIAS = AREA.mapping("ClusterNameToAlias")
             .restart()
             .says("Maps regular expressions on the cluster name to aliases. The first match applies.");
-    public static final Key<String> DETECT_CLUSTER_ALIAS_QUERY = AREA.text("DetectClusterAliasQuery")
-            .restart()
-            .says("Query on the primary that returns the alias of its cluster.");
+    public static final Key<String> DETECT_CLUSTER_ALIAS_QUERY =
+            AREA.text("DetectClusterAliasQuery").says("Query on the primary that returns the alias of its cluster.");
     public static final Key<String> DETECT_CLUSTER_DOMAIN_QUERY = AREA.text("DetectClusterDomainQuery")
-            .restart()
             .says("Query on the primary that returns the domain name that clients connect to.");
     public static final Key<String> DETECT_INSTANCE_ALIAS_QUERY =
-            AREA.text("DetectInstanceAliasQuery").restart().says("Query that returns the alias of the server itself.");
+            AREA.text("DetectInstanceAliasQuery").says("Query that returns the alias of the server itself.");
     public static final Key<String> DETECT_PROMOTION_RULE_QUERY = AREA.text("DetectPromotionRuleQuery")
-            .restart()
             .says("Query that returns the server's promotion rule: `prefer`, `neutral`, `prefer_not`,"
                     + " `must_not`.");
     public static final Key<String> DATA_CENTER_PATTERN = AREA.pattern("DataCenterPattern")
-            .restart()
             .says("Regular expression on the host name; its first group is the data center.");
-    public static final Key<String> REGION_PATTERN = AREA.pattern("RegionPattern")
-            .restart()
-            .says("Regular expression on the host name; its first group is the region.");
+    public static final Key<String> REGION_PATTERN =
+            AREA.pattern("RegionPattern").says("Regular expression on the host name; its first group is the region.");
     public static final Key<String> PHYSICAL_ENVIRONMENT_PATTERN = AREA.pattern("PhysicalEnvironmentPattern")
-            .restart()
             .says("Regular expression on the host name; its first group is the environment.");
-    public static final Key<String> DETECT_DATA_CENTER_QUERY = AREA.text("DetectDataCenterQuery")
-            .restart()
-            .says("Query that returns the data center; overrides the pattern.");
+    public static final Key<String> DETECT_DATA_CENTER_QUERY =
+            AREA.text("DetectDataCenterQuery").says("Query that returns the data center; overrides the pattern.");
     public static final Key<String> DETECT_REGION_QUERY =
-            AREA.text("DetectRegionQuery").restart().says("Query that returns the region; overrides the pattern.");
+            AREA.text("DetectRegionQuery").says("Query that returns the region; overrides the pattern.");
     public static final Key<String> DETECT_PHYSICAL_ENVIRONMENT_QUERY = AREA.text("DetectPhysicalEnvironmentQuery")
-            .restart()
             .says("Query that returns the environment; overrides the pattern.");
     public static final Key<String> DETECT_SEMI_SYNC_ENFORCED_QUERY = AREA.text("DetectSemiSyncEnforcedQuery")
-            .restart()
             .says("Query that returns the server's semi-sync priority; 0 = asynchronous, higher values"
                     + " are preferred.");
     public static final Key<Boolean> SUPPORT_FUZZY_POOL_HOSTNAMES = AREA.flag("SupportFuzzyPoolHostnames", true)

@@ -42,9 +42,8 @@ public final class DiscoveryKeys {
             .restart()
             .says("Servers to discover at start-up, `host:port`. One per topology is enough.");
     public static final Key<Boolean> DISCOVER_BY_SHOW_SLAVE_HOSTS = AREA.flag("DiscoverByShowSlaveHosts", false)
-            .restart()
-            .says("Find replicas with `SHOW REPLICAS`, which gives their ports but requires"
-                    + " `report_host`. The process list is used if this is off or the result is empty.");
+            .noMeaning("That list is always read, and the process list adds replicas without `report_host`.")
+            .says("Find replicas with `SHOW REPLICAS`.");
     public static final Key<List<String>> DISCOVERY_IGNORE_REPLICA_HOSTNAME_FILTERS =
             AREA.hostPatterns("DiscoveryIgnoreReplicaHostnameFilters").says("Replicas that discovery skips.");
     public static final Key<List<String>> DISCOVERY_IGNORE_MASTER_HOSTNAME_FILTERS =
@@ -57,7 +56,6 @@ public final class DiscoveryKeys {
             .says("Replicas whose replication user matches are not monitored.");
     public static final Key<Boolean> ENABLE_DISCOVERY_FILTERS_LOGS = AREA.flag("EnableDiscoveryFiltersLogs", true)
             .from(Origin.PERCONA)
-            .notYet()
             .says("Log each server skipped for its replication account.");
     public static final Key<Integer> UNSEEN_INSTANCE_FORGET_HOURS =
             AREA.count("UnseenInstanceForgetHours", 240).says("A server not seen for this long is forgotten.");
@@ -65,31 +63,29 @@ public final class DiscoveryKeys {
                     "DeadInstancePollSecondsMultiplyFactor", 1)
             .atLeast(1)
             .from(Origin.PERCONA)
-            .notYet()
-            .says("Backoff factor for probes of an unreachable server.");
+            .says("Backoff factor for probes of an unreachable server; 1 = none. Sources and fenced"
+                    + " servers are exempt.");
     public static final Key<Integer> DEAD_INSTANCE_POLL_SECONDS_MAX = AREA.count("DeadInstancePollSecondsMax", 300)
             .in(ChronoUnit.SECONDS)
             .from(Origin.PERCONA)
-            .notYet()
             .says("Maximum backoff interval, at least `InstancePollSeconds`. If unset, it is raised to" + " match.");
     public static final Key<Integer> DEAD_INSTANCE_DISCOVERY_MAX_CONCURRENCY = AREA.count(
                     "DeadInstanceDiscoveryMaxConcurrency", 0)
             .from(Origin.PERCONA)
             .restart()
-            .noMeaning("Unreachable servers do not delay other probes.")
-            .notYet()
-            .says("Maximum concurrent probes of unreachable servers.");
+            .says("Maximum concurrent scheduled probes of unreachable servers, except sources and fenced"
+                    + " servers; 0 = no separate limit.");
     public static final Key<Boolean> DEAD_INSTANCE_DISCOVERY_LOGS_ENABLED = AREA.flag(
                     "DeadInstanceDiscoveryLogsEnabled", false)
             .from(Origin.PERCONA)
-            .notYet()
             .says("Log when a server becomes unreachable, is retried or returns.");
     public static final Key<String> HOSTNAME_RESOLVE_METHOD = AREA.word(
                     "HostnameResolveMethod", "default", "", "none", "default", "cname", "ip", "addr")
             .restart()
             .otherwise("default")
-            .says("How host names are normalized: `none` and `default` keep the name, `cname` follows a"
-                    + " CNAME, `ip` resolves it to an address, `addr` uses reverse DNS.");
+            .says("How host names are normalized: `none` and `default` keep the name, `ip` resolves it"
+                    + " to an address, `cname` takes the name of that address from reverse DNS or the hosts"
+                    + " file, if there is one, and `addr` also does so for a server given by IP address.");
     public static final Key<String> MYSQL_HOSTNAME_RESOLVE_METHOD = AREA.word(
                     "MySQLHostnameResolveMethod",
                     "@@hostname",
@@ -106,14 +102,11 @@ public final class DiscoveryKeys {
                     + " used to connect.");
     public static final Key<Boolean> SKIP_BINLOG_SERVER_UNRESOLVE_CHECK = AREA.flag(
                     "SkipBinlogServerUnresolveCheck", true)
-            .notYet()
-            .says("Do not check the stored names of binlog servers again.");
-    public static final Key<Integer> EXPIRY_HOSTNAME_RESOLVES_MINUTES = AREA.integer(
-                    "ExpiryHostnameResolvesMinutes", 60)
-            .restart()
-            .says("How long a resolved name is cached; at least 1.");
+            .says("Use the name registered for a binlog server (`register-hostname-unresolve`)"
+                    + " without checking that it leads to that server.");
+    public static final Key<Integer> EXPIRY_HOSTNAME_RESOLVES_MINUTES =
+            AREA.integer("ExpiryHostnameResolvesMinutes", 60).says("How long a resolved name is cached; at least 1.");
     public static final Key<String> REJECT_HOSTNAME_RESOLVE_PATTERN = AREA.pattern("RejectHostnameResolvePattern")
-            .restart()
             .says("Resolved names that match are discarded, and the previous name is kept.");
     public static final Key<Integer> SNAPSHOT_TOPOLOGIES_INTERVAL_HOURS = AREA.count(
                     "SnapshotTopologiesIntervalHours", 0)

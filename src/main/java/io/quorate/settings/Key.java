@@ -53,7 +53,7 @@ public record Key<T>(
 
     /** Whether the key can change anything, now or in a later version, under its own name. */
     public boolean isCurrent() {
-        return status instanceof Status.Implemented || status instanceof Status.NotYet;
+        return status instanceof Status.Implemented || status instanceof Status.Unsupported;
     }
 
     /** Whether the key has an effect in this version. */

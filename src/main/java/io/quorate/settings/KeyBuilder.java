@@ -50,14 +50,8 @@ final class KeyBuilder<T> {
         return this;
     }
 
-    KeyBuilder<T> notYet() {
-        status = new Status.NotYet(Optional.empty());
-        return this;
-    }
-
-    /** Not implemented, and a user who relies on it must be told what happens instead. */
-    KeyBuilder<T> notYet(String meanwhile) {
-        status = new Status.NotYet(Optional.of(meanwhile));
+    KeyBuilder<T> unsupported(Status.Unsupported feature) {
+        status = feature;
         return this;
     }
 

@@ -18,9 +18,8 @@ public final class PseudoGtidKeys {
             .says("Treat `PseudoGTIDPattern` as a literal substring.");
     public static final Key<String> PSEUDO_GTID_MONOTONIC_HINT =
             AREA.text("PseudoGTIDMonotonicHint").says("Substring that marks Pseudo-GTID entries as ascending.");
-    public static final Key<String> DETECT_PSEUDO_GTID_QUERY = AREA.text("DetectPseudoGTIDQuery")
-            .restart()
-            .says("Query that returns 1 if Pseudo-GTID entries are being injected.");
+    public static final Key<String> DETECT_PSEUDO_GTID_QUERY =
+            AREA.text("DetectPseudoGTIDQuery").says("Query that returns 1 if Pseudo-GTID entries are being injected.");
     public static final Key<Integer> BINLOG_EVENTS_CHUNK_SIZE =
             AREA.count("BinlogEventsChunkSize", 10_000).atLeast(1).says("Events read from a binary log at a time.");
     public static final Key<List<String>> SKIP_BINLOG_EVENTS_CONTAINING = AREA.texts("SkipBinlogEventsContaining")

@@ -63,32 +63,36 @@ public final class PublishingKeys {
             AREA.text("EtcdKeyFile").from(Origin.QUORATE).restart().says("Client private key for etcd (PEM).");
     public static final Key<String> PROXYSQL_ADMIN_ADDRESS = AREA.text("ProxySQLAdminAddress")
             .from(Origin.PROXYSQL)
-            .notYet("ProxySQL is not updated after a failover")
+            .unsupported(Status.Unsupported.PROXYSQL)
             .says("Host of the ProxySQL administration interface; empty = none.");
-    public static final Key<Integer> PROXYSQL_ADMIN_PORT =
-            AREA.port("ProxySQLAdminPort", 6032).from(Origin.PROXYSQL).notYet().says("ProxySQL admin port.");
+    public static final Key<Integer> PROXYSQL_ADMIN_PORT = AREA.port("ProxySQLAdminPort", 6032)
+            .from(Origin.PROXYSQL)
+            .unsupported(Status.Unsupported.PROXYSQL)
+            .says("ProxySQL admin port.");
     public static final Key<String> PROXYSQL_ADMIN_USER = AREA.text("ProxySQLAdminUser", "admin")
             .from(Origin.PROXYSQL)
-            .notYet()
+            .unsupported(Status.Unsupported.PROXYSQL)
             .says("ProxySQL admin user.");
-    public static final Key<Secret> PROXYSQL_ADMIN_PASSWORD =
-            AREA.secret("ProxySQLAdminPassword").from(Origin.PROXYSQL).notYet().says("ProxySQL admin password.");
+    public static final Key<Secret> PROXYSQL_ADMIN_PASSWORD = AREA.secret("ProxySQLAdminPassword")
+            .from(Origin.PROXYSQL)
+            .unsupported(Status.Unsupported.PROXYSQL)
+            .says("ProxySQL admin password.");
     public static final Key<Boolean> PROXYSQL_ADMIN_USE_TLS = AREA.flag("ProxySQLAdminUseTLS", false)
             .from(Origin.PROXYSQL)
-            .notYet()
+            .unsupported(Status.Unsupported.PROXYSQL)
             .says("Use TLS to ProxySQL.");
     public static final Key<Integer> PROXYSQL_WRITER_HOSTGROUP = AREA.count("ProxySQLWriterHostgroup", 0)
             .from(Origin.PROXYSQL)
-            .notYet()
+            .unsupported(Status.Unsupported.PROXYSQL)
             .says("Host group of the primary; 0 = leave ProxySQL alone.");
     public static final Key<Integer> PROXYSQL_READER_HOSTGROUP = AREA.count("ProxySQLReaderHostgroup", 0)
             .from(Origin.PROXYSQL)
-            .notYet()
+            .unsupported(Status.Unsupported.PROXYSQL)
             .says("Host group of the replicas; 0 = none.");
     public static final Key<String> PROXYSQL_PRE_FAILOVER_ACTION = AREA.word(
                     "ProxySQLPreFailoverAction", "offline_soft", "offline_soft", "weight_zero", "none")
             .from(Origin.PROXYSQL)
-            .notYet()
+            .unsupported(Status.Unsupported.PROXYSQL)
             .says("What is done to the old primary in ProxySQL before a recovery.");
 
     private PublishingKeys() {}

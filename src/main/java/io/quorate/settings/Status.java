@@ -1,19 +1,19 @@
 package io.quorate.settings;
 
-import java.util.Optional;
-
 /** What this program does with a key that it finds in a file. */
 public sealed interface Status {
 
     /** The key does what its description says. */
     record Implemented() implements Status {}
 
-    /**
-     * Read and checked, without effect so far.
-     *
-     * @param meanwhile what happens instead, where a reader might be harmed by not knowing it
-     */
-    record NotYet(Optional<String> meanwhile) implements Status {}
+    /** Belongs to a feature that Quorate lacks. A value other than the default causes a warning with the reason. */
+    record Unsupported(String reason) implements Status {
+        static final Unsupported AGENTS =
+                new Unsupported("Quorate does not use orchestrator-agent; rebuild servers with the clone plugin.");
+        static final Unsupported POSTGRESQL = new Unsupported("Quorate monitors only MySQL and MariaDB.");
+        static final Unsupported PROXYSQL =
+                new Unsupported("Quorate does not update ProxySQL; use `mysql_replication_hostgroups` or a hook.");
+    }
 
     /** Accepted so that old files keep working, and without effect for good; {@code why} is a sentence. */
     record NoMeaning(String why) implements Status {}
@@ -29,6 +29,6 @@ public sealed interface Status {
         if (this instanceof NoMeaning) {
             return "no effect";
         }
-        return this instanceof NotYet ? "not yet" : "yes";
+        return this instanceof Unsupported ? "unsupported" : "yes";
     }
 }

@@ -20,49 +20,41 @@ public final class TopologyKeys {
             .says("Named option files, selected by a cluster's [policy](../recovery/policies.md):"
                     + " `{\"billing\": \"/etc/quorate/billing.cnf\"}`.");
     public static final Key<String> MYSQL_TOPOLOGY_BIND_ADDRESS = AREA.text("MySQLTopologyBindAddress")
-            .restart()
             .from(Origin.QUORATE)
             .says("Local IP address from which the node connects to servers of the same address family, like"
                     + " `mysql --bind-address`; empty = the system chooses.");
     public static final Key<Boolean> MYSQL_TOPOLOGY_USE_MUTUAL_TLS =
-            AREA.flag("MySQLTopologyUseMutualTLS", false).restart().says("Use TLS to every monitored server.");
+            AREA.flag("MySQLTopologyUseMutualTLS", false).says("Use TLS to every monitored server.");
     public static final Key<Boolean> MYSQL_TOPOLOGY_USE_MIXED_TLS = AREA.flag("MySQLTopologyUseMixedTLS", true)
-            .restart()
             .says("Connect without TLS first, and use TLS if the server requires it or refuses the" + " login.");
     public static final Key<Integer> TLS_CACHE_TTL_FACTOR = AREA.count("TLSCacheTTLFactor", 100)
-            .notYet()
-            .says("How long a server's TLS requirement is cached, in multiples of" + " `InstancePollSeconds`.");
-    public static final Key<String> MYSQL_TOPOLOGY_SSL_PRIVATE_KEY_FILE = AREA.text("MySQLTopologySSLPrivateKeyFile")
-            .restart()
-            .says("Client private key for monitored servers (PEM).");
+            .says("How long a server's TLS requirement is cached, in multiples of"
+                    + " `InstancePollSeconds`; 0 = no expiry.");
+    public static final Key<String> MYSQL_TOPOLOGY_SSL_PRIVATE_KEY_FILE =
+            AREA.text("MySQLTopologySSLPrivateKeyFile").says("Client private key for monitored servers (PEM).");
     public static final Key<String> MYSQL_TOPOLOGY_SSL_CERT_FILE =
-            AREA.text("MySQLTopologySSLCertFile").restart().says("Client certificate for monitored servers (PEM).");
+            AREA.text("MySQLTopologySSLCertFile").says("Client certificate for monitored servers (PEM).");
     public static final Key<String> MYSQL_TOPOLOGY_SSL_CA_FILE =
-            AREA.text("MySQLTopologySSLCAFile").restart().says("CA certificates that verify monitored servers (PEM).");
-    public static final Key<Boolean> MYSQL_TOPOLOGY_SSL_SKIP_VERIFY = AREA.flag("MySQLTopologySSLSkipVerify", false)
-            .restart()
-            .says("Do not verify the certificates of monitored servers.");
+            AREA.text("MySQLTopologySSLCAFile").says("CA certificates that verify monitored servers (PEM).");
+    public static final Key<Boolean> MYSQL_TOPOLOGY_SSL_SKIP_VERIFY =
+            AREA.flag("MySQLTopologySSLSkipVerify", false).says("Do not verify the certificates of monitored servers.");
     public static final Key<Integer> MYSQL_TOPOLOGY_MAX_ALLOWED_PACKET = AREA.integer(
                     "MySQLTopologyMaxAllowedPacket", -1)
             .atLeast(-1)
             .from(Origin.PERCONA)
-            .notYet()
-            .says("Largest packet in bytes; -1 = the driver's default, 0 = ask the server.");
+            .says("Largest packet in bytes, raised to at least 1 MiB; -1 or 0 = the server's limit.");
     public static final Key<Integer> MYSQL_DISCOVERY_READ_TIMEOUT_SECONDS = AREA.count(
                     "MySQLDiscoveryReadTimeoutSeconds", 10)
-            .restart()
             .atLeast(1)
             .says("Read timeout for each statement of a probe.");
     public static final Key<Integer> MYSQL_TOPOLOGY_READ_TIMEOUT_SECONDS = AREA.count(
                     "MySQLTopologyReadTimeoutSeconds", 600)
-            .restart()
             .says("Read timeout for other statements on a monitored server; 0 = the maximum, 20 days.");
     public static final Key<Integer> DEFAULT_INSTANCE_PORT =
             AREA.port("DefaultInstancePort", 3306).restart().says("Port of a server that is named without one.");
     public static final Key<Boolean> USE_SUPER_READ_ONLY =
             AREA.flag("UseSuperReadOnly", false).says("Set and clear `super_read_only` together with `read_only`.");
     public static final Key<String> REPLICATION_CREDENTIALS_QUERY = AREA.text("ReplicationCredentialsQuery")
-            .restart()
             .says("Query that returns the replication user and password, then optionally the paths of"
                     + " the CA, certificate and key files on that server.");
     public static final Key<Integer> MAX_CONCURRENT_REPLICA_OPERATIONS = AREA.count("MaxConcurrentReplicaOperations", 5)
@@ -72,10 +64,8 @@ public final class TopologyKeys {
                     "InstanceBulkOperationsWaitTimeoutSeconds", 10)
             .says("Timeout per replica when several replicas are stopped together.");
     public static final Key<Boolean> SKIP_MAXSCALE_CHECK = AREA.flag("SkipMaxScaleCheck", true)
-            .restart()
             .says("Skip the check for MaxScale binlog servers, which saves one statement per probe.");
     public static final Key<Integer> PROBE_TIMEOUT_SECONDS = AREA.count("ProbeTimeoutSeconds", 0)
-            .restart()
             .from(Origin.QUORATE)
             .says("Timeout of a whole probe, after the login. 0 = `MySQLConnectTimeoutSeconds` +"
                     + " `MySQLDiscoveryReadTimeoutSeconds` + 2.");
@@ -109,21 +99,20 @@ public final class TopologyKeys {
                     + " SELECT, INSERT and UPDATE on it, and CREATE unless it exists.");
     public static final Key<String> PROVIDER_TYPE = AREA.word("ProviderType", "mysql", "mysql", "postgresql")
             .from(Origin.PROXYSQL)
-            .restart()
-            .notYet("servers are treated as MySQL or MariaDB")
+            .unsupported(Status.Unsupported.POSTGRESQL)
             .says("Type of the monitored servers.");
     public static final Key<String> POSTGRESQL_TOPOLOGY_USER = AREA.text("PostgreSQLTopologyUser")
             .from(Origin.PROXYSQL)
-            .notYet()
+            .unsupported(Status.Unsupported.POSTGRESQL)
             .says("The account on PostgreSQL servers.");
     public static final Key<Secret> POSTGRESQL_TOPOLOGY_PASSWORD = AREA.secret("PostgreSQLTopologyPassword")
             .from(Origin.PROXYSQL)
-            .notYet()
+            .unsupported(Status.Unsupported.POSTGRESQL)
             .says("Password of `PostgreSQLTopologyUser`.");
     public static final Key<String> POSTGRESQL_SSL_MODE = AREA.word(
                     "PostgreSQLSSLMode", "require", "disable", "require", "verify-ca", "verify-full")
             .from(Origin.PROXYSQL)
-            .notYet()
+            .unsupported(Status.Unsupported.POSTGRESQL)
             .says("TLS mode for PostgreSQL servers.");
 
     private TopologyKeys() {}

@@ -225,18 +225,14 @@ class ConfigurationLoaderTest {
     }
 
     @Test
-    void unimplementedKeysAreNamedInOneLineUnlessTheyHaveTheirDefault() {
-        assertThat(files.warnings(
-                        "{\"TLSCacheTTLFactor\": 7, \"PostgreSQLTopologyUser\": \"u\", \"AuditPurgeDays\": 7}"))
-                .containsExactly(
-                        "warning: ignored because they are not implemented: PostgreSQLTopologyUser, TLSCacheTTLFactor");
-    }
-
-    @Test
-    void anUnimplementedProtectionIsSpelledOut() {
-        assertThat(files.warnings("{\"ProxySQLAdminAddress\": \"proxy\"}"))
-                .contains(
-                        "a.json:1: warning: ProxySQLAdminAddress is not implemented yet: ProxySQL is not updated after a failover");
+    void anUnsupportedKeyIsWarnedOfUnlessItHasItsDefault() {
+        LoadResult result = files.loadText("""
+                {"TLSCacheTTLFactor": 7, "PostgreSQLTopologyUser": "u", "AgentPollMinutes": 60,
+                 "ServeAgentsHttp": true, "ProxySQLAdminAddress": "proxy"}""");
+        assertThat(result.warnings())
+                .extracting(finding -> finding.key().orElse(""))
+                .contains("PostgreSQLTopologyUser", "ServeAgentsHttp", "ProxySQLAdminAddress")
+                .doesNotContain("TLSCacheTTLFactor", "AgentPollMinutes");
     }
 
     @Test

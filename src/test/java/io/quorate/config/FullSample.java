@@ -50,8 +50,8 @@ public final class FullSample {
 
     private static String explanation(Key<?> key) {
         String text = key.description().replace("](", "](../docs/reference/").replace("reference/../", "");
-        if (key.status() instanceof Status.NotYet) {
-            text += " Not implemented yet.";
+        if (key.status() instanceof Status.Unsupported feature) {
+            text += " Unsupported: " + feature.reason();
         }
         return key.reload() == Reload.RESTART ? text + " Requires a restart." : text;
     }

@@ -28,7 +28,7 @@ public final class ReferenceTable {
     }
 
     private static String row(Key<?> key) {
-        String change = key.isCurrent() ? key.reload().label() : "";
+        String change = key.isImplemented() ? key.reload().label() : "";
         return "| `" + key.name() + "` | " + key.type().label() + " | " + initial(key) + " | "
                 + key.status().label() + " | " + change + " | " + key.origin().label() + " | " + meaning(key) + " |\n";
     }
@@ -59,6 +59,9 @@ public final class ReferenceTable {
         }
         if (key.status() instanceof Status.NoMeaning meaningless) {
             text += " " + meaningless.why();
+        }
+        if (key.status() instanceof Status.Unsupported feature) {
+            text += " " + feature.reason();
         }
         return text.replace("|", "\\|");
     }

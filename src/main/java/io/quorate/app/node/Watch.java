@@ -23,6 +23,7 @@ import io.quorate.model.InstanceKey;
 import io.quorate.model.Observation;
 import io.quorate.model.ProbeFailure;
 import io.quorate.mysql.Accounts;
+import io.quorate.mysql.Settings;
 import io.quorate.mysql.jdbc.JdbcServerGateways;
 import io.quorate.operations.plan.OperationPolicy;
 import io.quorate.operations.plan.ReplicaRanking;
@@ -146,6 +147,8 @@ final class Watch {
                         readModel),
                 () -> log.state().notes().unresolved(),
                 clock);
+        Supplier<Settings> mysql = live.part(ToMysql::settings);
+        live.onChange(() -> gateways.configure(mysql.get()));
         this.hostNames = new ResolvedNames(gateways.resolver(), executor("quorate.probe-io"));
         this.audit = NodeAudit.of(configuration, log, readModel, clock, executor("quorate.hook-io"));
         this.wiring = new PeerWiring(context, live, keeper, audit, clock);
@@ -338,7 +341,7 @@ final class Watch {
                             policy.recovery(),
                             policy.analysis(),
                             hooks.get().vetoByMissingShell(),
-                            !configuration
+                            !live.current()
                                     .get(ClassificationKeys.REPLICATION_LAG_QUERY)
                                     .isEmpty());
                 },

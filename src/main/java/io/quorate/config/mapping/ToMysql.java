@@ -34,7 +34,15 @@ public final class ToMysql {
                         tls(c),
                         probing(c),
                         names(c))
+                .with(options(c))
                 .boundTo(c.get(TopologyKeys.MYSQL_TOPOLOGY_BIND_ADDRESS));
+    }
+
+    private static Settings.Options options(Configuration c) {
+        return new Settings.Options(
+                c.duration(DiscoveryKeys.INSTANCE_POLL_SECONDS).multipliedBy(c.get(TopologyKeys.TLS_CACHE_TTL_FACTOR)),
+                c.get(TopologyKeys.MYSQL_TOPOLOGY_MAX_ALLOWED_PACKET),
+                c.get(DiscoveryKeys.SKIP_BINLOG_SERVER_UNRESOLVE_CHECK));
     }
 
     private static Settings.TimeLimits limits(Configuration c) {
@@ -82,7 +90,6 @@ public final class ToMysql {
         }
         return new Settings.Probing(
                 queries,
-                c.get(DiscoveryKeys.DISCOVER_BY_SHOW_SLAVE_HOSTS),
                 c.get(TopologyKeys.SKIP_MAXSCALE_CHECK),
                 c.pattern(ClassificationKeys.DATA_CENTER_PATTERN),
                 c.pattern(ClassificationKeys.REGION_PATTERN),
@@ -103,6 +110,7 @@ public final class ToMysql {
         return switch (word.toLowerCase(Locale.ROOT)) {
             case "default" -> Settings.Names.ResolveMethod.DEFAULT;
             case "cname" -> Settings.Names.ResolveMethod.CNAME;
+            case "addr" -> Settings.Names.ResolveMethod.ADDR;
             case "ip" -> Settings.Names.ResolveMethod.IP;
             default -> Settings.Names.ResolveMethod.NONE;
         };

@@ -44,14 +44,16 @@ public final class ConnectionFactory {
             Map.entry("characterEncoding", "UTF-8"),
             Map.entry("connectionAttributes", "program_name:quorate"));
 
-    private final Settings settings;
+    /** The driver also applies the limit to results, so a lower one could fail the probe of a healthy server. */
+    private static final int MIN_PACKET_BYTES = 1 << 20;
+
+    private volatile Settings settings;
     private final Accounts accounts;
     private final NameService names;
     private final LastKnownAddresses lastKnown;
-    private final TlsContext tls;
+    private volatile TlsContext tls;
     private final Driver driver;
-    /** Servers that took the account over an encrypted connection only. */
-    private final Set<InstanceKey> needEncryption = ConcurrentHashMap.newKeySet();
+    private final TlsRequirements needEncryption = new TlsRequirements(System::nanoTime);
 
     private final Map<InstanceKey, AdminInterface> backDoors = new ConcurrentHashMap<>();
     private final Map<InstanceKey, AbandonedStatements> abandoned = new ConcurrentHashMap<>();
@@ -81,6 +83,15 @@ public final class ConnectionFactory {
     public ServerConnection open(InstanceKey key, Duration readLimit, Deadline deadline, Consumer<PendingIo> pending)
             throws SQLException, IOException {
         return lastKnown.open(key, deadline.remaining(), found -> openAt(found, key, readLimit, deadline, pending));
+    }
+
+    /** Applies to new connections, which also read the TLS files again. */
+    public void configure(Settings reloaded) {
+        tls = new TlsContext(reloaded.tls());
+        if (!reloaded.tls().equals(settings.tls())) {
+            tlsBackoff.reset();
+        }
+        settings = reloaded;
     }
 
     public LastKnownAddresses lastKnown() {
@@ -172,7 +183,7 @@ public final class ConnectionFactory {
 
     /** Only what was proven is remembered: a server that is down proves nothing. */
     private ServerConnection openMixed(Attempt attempt) throws SQLException, IOException {
-        if (needEncryption.contains(attempt.key())) {
+        if (needEncryption.contains(attempt.key(), settings.options().tlsRequirementTtl())) {
             return openRemembered(attempt);
         }
         try {
@@ -266,6 +277,10 @@ public final class ConnectionFactory {
         properties.setProperty("user", account.user());
         properties.setProperty("password", account.password().reveal());
 
+        int maxPacket = settings.options().maxPacketBytes();
+        if (maxPacket > 0) {
+            properties.setProperty("maxAllowedPacket", Integer.toString(Math.max(MIN_PACKET_BYTES, maxPacket)));
+        }
         properties.setProperty("sslMode", encrypted ? "REQUIRED" : "DISABLED");
         return properties;
     }

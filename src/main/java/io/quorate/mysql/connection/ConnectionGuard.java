@@ -34,8 +34,8 @@ public final class ConnectionGuard {
     private final InstanceKey key;
     private final ConnectionFactory opener;
     private final Watchdog watchdog;
-    private final Duration readLimit;
-    private final Duration lifetime;
+    private volatile Duration readLimit;
+    private volatile Duration lifetime;
     private final ReentrantLock turn = new ReentrantLock(true);
     private volatile @Nullable PendingIo pending;
 
@@ -67,6 +67,12 @@ public final class ConnectionGuard {
 
     public InstanceKey key() {
         return key;
+    }
+
+    /** Applies reloaded timeouts from the next call on, keeping the connection. */
+    public void configure(Duration newReadLimit, Duration newLifetime) {
+        readLimit = newReadLimit;
+        lifetime = newLifetime;
     }
 
     /** Where to connect when the server takes no ordinary connection. */
@@ -137,6 +143,7 @@ public final class ConnectionGuard {
     private ServerConnection connected(Call<?> call, Duration limit) throws ServerException {
         ServerConnection open = line;
         if (open != null) {
+            open.limitReads(readLimit);
             return open;
         }
         pending = null;

@@ -46,4 +46,9 @@ final class TlsBackoff {
     void succeeded(InstanceKey key) {
         streaks.remove(key);
     }
+
+    /** After a change of the TLS settings. */
+    void reset() {
+        streaks.clear();
+    }
 }

@@ -40,6 +40,8 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.Function;
+import java.util.function.Supplier;
 
 /** The port over MySQL Connector/J, for all flavours. */
 final class JdbcServerGateway implements ServerGateway {
@@ -48,12 +50,14 @@ final class JdbcServerGateway implements ServerGateway {
     private static final Duration GRACE = Duration.ofSeconds(5);
 
     private final ConnectionGuard switchboard;
-    private final Settings settings;
+    private final Supplier<Settings> current;
+    private Settings settings;
     private final KnownPeers peers;
     private final RegisteredNames registered;
-    private final Duration callLimit;
+    private final Function<Settings.TimeLimits, Limits> limits;
+    private volatile Duration callLimit;
     private final ProbeScript script;
-    private final InstanceReader reader;
+    private InstanceReader reader;
     private final ReplicationCommands operations;
     private final ConnectLimit connectLimit;
     private final BinaryLogs binaryLogs;
@@ -64,22 +68,25 @@ final class JdbcServerGateway implements ServerGateway {
 
     /**
      * @param accounts with which servers copy from each other
-     * @param callLimit for a whole call, connecting included, unless the call has a limit of its own
+     * @param current read again before each probe
+     * @param limits selects the timeouts of this gateway
      */
     JdbcServerGateway(
             ConnectionGuard switchboard,
-            Settings settings,
+            Supplier<Settings> current,
             Accounts accounts,
             KnownPeers peers,
             RegisteredNames registered,
             ConnectLimit connectLimit,
-            Duration callLimit) {
+            Function<Settings.TimeLimits, Limits> limits) {
         this.connectLimit = connectLimit;
         this.switchboard = switchboard;
-        this.settings = settings;
+        this.current = current;
+        this.settings = current.get();
         this.peers = peers;
         this.registered = registered;
-        this.callLimit = callLimit;
+        this.limits = limits;
+        this.callLimit = limits.apply(settings.limits()).call();
         this.script = new ProbeScript(switchboard.key(), settings.probing());
         this.operations = new ReplicationCommands(script);
         this.reader = new InstanceReader(settings.probing(), peers);
@@ -112,6 +119,10 @@ final class JdbcServerGateway implements ServerGateway {
 
     @Override
     public Instance probe() throws ServerException {
+        Settings.TimeLimits configured = current.get().limits();
+        Limits selected = limits.apply(configured);
+        callLimit = selected.call();
+        switchboard.configure(selected.read(), configured.connectionLifetime());
         Instance seen = switchboard.call(callLimit, new Use<Instance>(this::probe) {
             @Override
             public boolean isPartial() {
@@ -128,6 +139,7 @@ final class JdbcServerGateway implements ServerGateway {
     }
 
     private Instance probe(ServerConnection line, Deadline deadline) throws SQLException, ServerException {
+        applyReload();
         connectLimit.restoreLeftover(line);
         ProbeRows reading = script.run(line);
         script.backDoor().ifPresent(switchboard::learn);
@@ -136,7 +148,18 @@ final class JdbcServerGateway implements ServerGateway {
         Instance seen = reader.read(own, reading);
         // What passes logs on may show the UUID of the server that it has them from.
         peers.met(seen.key(), seen.version().isBinlogServer() ? "" : seen.serverUuid());
+        registered.probed(seen.key(), seen.version().isBinlogServer());
         return seen;
+    }
+
+    /** Called while holding the connection, which also guards the script and the reader. */
+    private void applyReload() {
+        Settings latest = current.get();
+        if (!latest.equals(settings)) {
+            settings = latest;
+            script.configure(latest.probing());
+            reader = new InstanceReader(latest.probing(), peers);
+        }
     }
 
     @Override
@@ -376,4 +399,10 @@ final class JdbcServerGateway implements ServerGateway {
             operations.forget();
         }
     }
+
+    /**
+     * @param read how long the server may be silent
+     * @param call for a whole call, unless the call has its own limit
+     */
+    record Limits(Duration read, Duration call) {}
 }

@@ -14,6 +14,7 @@ import io.quorate.mysql.connection.ConnectionFactory;
 import io.quorate.mysql.connection.ConnectionGuard;
 import io.quorate.mysql.connection.TlsContext;
 import io.quorate.mysql.connection.Watchdog;
+import io.quorate.mysql.jdbc.JdbcServerGateway.Limits;
 import io.quorate.mysql.resolve.Addresses;
 import io.quorate.mysql.resolve.HostnameResolver;
 import io.quorate.mysql.resolve.KnownPeers;
@@ -27,6 +28,7 @@ import java.time.InstantSource;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
 
@@ -36,7 +38,7 @@ public final class JdbcServerGateways implements ServerGateways {
     /** Asking a server for a word takes no longer, or is given up. */
     private static final Duration WORD_LIMIT = Duration.ofSeconds(2);
 
-    private final Settings settings;
+    private volatile Settings settings;
     private final Accounts accounts;
     private final HostnameResolver resolver;
     private final KnownPeers peers;
@@ -82,8 +84,16 @@ public final class JdbcServerGateways implements ServerGateways {
 
         this.resolver = new HostnameResolver(settings.names(), names, clock);
         this.peers = new KnownPeers(resolver, registered, new SourceIdentifier(this::introduce, clock));
-        this.registered = new RegisteredNames(registered, this::identify);
+        this.registered = new RegisteredNames(
+                registered, this::identify, () -> this.settings.options().skipBinlogServerUnresolveCheck());
         this.opener = new ConnectionFactory(settings, accounts, names, new TlsContext(settings.tls()));
+    }
+
+    /** Applies reloaded settings to later probes, connections and operations. Open connections are kept. */
+    public void configure(Settings reloaded) {
+        settings = reloaded;
+        opener.configure(reloaded);
+        resolver.configure(reloaded.names());
     }
 
     /** The names that servers report, made one. */
@@ -112,20 +122,18 @@ public final class JdbcServerGateways implements ServerGateways {
 
     @Override
     public ServerGateway forProbing(InstanceKey key) {
-        return gateway(
-                key, new Limits(settings.limits().probeRead(), settings.limits().probe()));
+        return gateway(key, () -> settings, limits -> new Limits(limits.probeRead(), limits.probe()));
     }
 
     @Override
     public ServerGateway forOperations(InstanceKey key) {
-        return gateway(
-                key,
-                new Limits(settings.limits().operationRead(), settings.limits().operationRead()));
+        Settings atStart = settings;
+        return gateway(key, () -> atStart, limits -> new Limits(limits.operationRead(), limits.operationRead()));
     }
 
     @Override
     public ServerGateway forLooking(InstanceKey key, Duration limit) {
-        return gateway(key, new Limits(limit, limit));
+        return gateway(key, () -> settings, limits -> new Limits(limit, limit));
     }
 
     /** A line for trying whether the server can write; does not connect yet. */
@@ -161,16 +169,15 @@ public final class JdbcServerGateways implements ServerGateways {
         }
     }
 
-    private ServerGateway gateway(InstanceKey key, Limits limits) {
+    private ServerGateway gateway(
+            InstanceKey key, Supplier<Settings> current, Function<Settings.TimeLimits, Limits> limits) {
         ConnectionGuard switchboard = new ConnectionGuard(
-                key, opener, watchdog, limits.read(), settings.limits().connectionLifetime());
+                key,
+                opener,
+                watchdog,
+                limits.apply(settings.limits()).read(),
+                settings.limits().connectionLifetime());
         return new JdbcServerGateway(
-                switchboard, settings, accounts, peers, registered, new ConnectLimit(key, unrestored), limits.call());
+                switchboard, current, accounts, peers, registered, new ConnectLimit(key, unrestored), limits);
     }
-
-    /**
-     * @param read silence of the server
-     * @param call a whole call
-     */
-    private record Limits(Duration read, Duration call) {}
 }

@@ -175,7 +175,7 @@ public final class InstanceReader {
     }
 
     private SortedSet<InstanceKey> replicas(InstanceKey key, ProbeRows reading) {
-        ReplicaFinder finder = new ReplicaFinder(names::resolve, key.port(), settings.trustReplicaList());
+        ReplicaFinder finder = new ReplicaFinder(names::resolve, key.port());
         SortedSet<InstanceKey> found = finder.find(
                 reading.rows(ProbeQuery.REPLICAS),
                 reading.answered(ProbeQuery.REPLICAS),

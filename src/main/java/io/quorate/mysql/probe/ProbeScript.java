@@ -38,8 +38,8 @@ public final class ProbeScript {
     private static final int MAX_BLOCKED = 3;
 
     private final InstanceKey key;
-    private final Settings.Probing settings;
-    private final UserQueries userQueries;
+    private Settings.Probing settings;
+    private UserQueries userQueries;
     private final Map<ProbeQuery, Integer> chosenForms = new EnumMap<>(ProbeQuery.class);
     private final Map<ProbeQuery, Long> refusedAt = new EnumMap<>(ProbeQuery.class);
     private final Map<ProbeQuery, List<Row>> seldomAnswers = new EnumMap<>(ProbeQuery.class);
@@ -58,6 +58,17 @@ public final class ProbeScript {
         this.key = key;
         this.settings = settings;
         this.userQueries = new UserQueries(key, settings.queries());
+    }
+
+    /** Applies reloaded settings from the next run on. */
+    public void configure(Settings.Probing reloaded) {
+        if (!reloaded.queries().equals(settings.queries())) {
+            userQueries = new UserQueries(key, reloaded.queries());
+        }
+        if (reloaded.skipMaxScaleCheck() != settings.skipMaxScaleCheck()) {
+            forget();
+        }
+        settings = reloaded;
     }
 
     /** Forgets what belonged to the former connection: the server behind the address may be another version now. */

@@ -21,16 +21,11 @@ public final class ReplicaFinder {
 
     private final UnaryOperator<String> resolve;
     private final int ownPort;
-    private final boolean trustsList;
 
-    /**
-     * @param resolve what to make of a replica's host name
-     * @param trustsList whether a list that names any replica is taken to name all
-     */
-    ReplicaFinder(UnaryOperator<String> resolve, int ownPort, boolean trustsList) {
+    /** @param resolve normalizes a replica's host name */
+    ReplicaFinder(UnaryOperator<String> resolve, int ownPort) {
         this.resolve = resolve;
         this.ownPort = ownPort;
-        this.trustsList = trustsList;
     }
 
     /**
@@ -49,21 +44,19 @@ public final class ReplicaFinder {
                 found.add(new InstanceKey(resolve.apply(host), port));
             } else {
                 nameless++;
-                portsWithoutHost.add(port);
+                // CDC readers often register with port 0.
+                if (port > 0) {
+                    portsWithoutHost.add(port);
+                }
             }
         }
-        boolean isListEnough = isListKnown && (nameless == 0 || (trustsList && !found.isEmpty()));
+        boolean isListEnough = isListKnown && nameless == 0;
         if (!isListEnough) {
-            int port = portsWithoutHost.size() == 1
-                    ? known(portsWithoutHost.iterator().next())
-                    : ownPort;
+            int port =
+                    portsWithoutHost.size() == 1 ? portsWithoutHost.iterator().next() : ownPort;
             unlisted(found, threads).forEach(host -> found.add(new InstanceKey(host, port)));
         }
         return found;
-    }
-
-    private int known(int port) {
-        return port > 0 ? port : ownPort;
     }
 
     /** Hosts of threads that no listed replica accounts for; each listed one accounts for one thread of its host. */

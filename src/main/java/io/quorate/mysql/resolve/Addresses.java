@@ -44,14 +44,15 @@ public final class Addresses implements NameService {
     /** The name service's canonical name of the host, without a trailing dot. */
     @Override
     public String canonicalName(String host, Duration limit) throws IOException {
-        String name = within(limit, host, () -> InetAddress.getByName(host).getCanonicalHostName());
+        String name = submit(limit, host, () -> InetAddress.getByName(host).getCanonicalHostName());
         return name.endsWith(".") ? name.substring(0, name.length() - 1) : name;
     }
 
     private <T> T within(Duration limit, String host, Callable<T> lookup) throws IOException {
-        if (isLiteral(host)) {
-            return call(lookup, host);
-        }
+        return isLiteral(host) ? call(lookup, host) : submit(limit, host, lookup);
+    }
+
+    private <T> T submit(Duration limit, String host, Callable<T> lookup) throws IOException {
         Future<T> answer = lookups.submit(lookup);
         try {
             return answer.get(limit.toNanos(), TimeUnit.NANOSECONDS);
@@ -86,7 +87,7 @@ public final class Addresses implements NameService {
     }
 
     /** Whether no name service is needed: a dotted quad or an IPv6 address. */
-    private static boolean isLiteral(String host) {
+    static boolean isLiteral(String host) {
         return host.indexOf(':') >= 0
                 || (!host.isEmpty() && host.chars().allMatch(c -> c == '.' || (c >= '0' && c <= '9')));
     }

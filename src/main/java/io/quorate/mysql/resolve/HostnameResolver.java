@@ -22,7 +22,7 @@ public final class HostnameResolver {
     /** How long a name service that kept silent is left alone. */
     private static final Duration SILENCE = Duration.ofSeconds(10);
 
-    private final Settings.Names settings;
+    private volatile Settings.Names settings;
     private final NameService names;
     private final InstantSource clock;
     private final ResolveCache cache;
@@ -33,6 +33,12 @@ public final class HostnameResolver {
         this.names = names;
         this.clock = clock;
         this.cache = new ResolveCache(settings.expiry());
+    }
+
+    /** Applies to later lookups; cached names stay until they expire. */
+    public void configure(Settings.Names reloaded) {
+        settings = reloaded;
+        cache.expireNewEntriesAfter(reloaded.expiry());
     }
 
     /** The name to use; the given one if there is nothing better. Detached names ({@code //host}) stay as they are. */
@@ -50,7 +56,7 @@ public final class HostnameResolver {
         Optional<String> cached = cache.get(name, now);
         return switch (settings.resolve()) {
             case NONE, DEFAULT -> cached.or(() -> Optional.of(ask(name, now)));
-            case CNAME, IP -> cached;
+            case CNAME, ADDR, IP -> cached;
         };
     }
 
@@ -61,7 +67,8 @@ public final class HostnameResolver {
         try {
             String resolved = switch (settings.resolve()) {
                 case NONE, DEFAULT -> name;
-                case CNAME -> names.canonicalName(name, settings.dnsLimit());
+                case CNAME -> Addresses.isLiteral(name) ? name : canonicalName(name);
+                case ADDR -> canonicalName(name);
                 case IP -> names.preferredAddress(name, settings.dnsLimit());
             };
             if (isRejected(resolved)) {
@@ -77,6 +84,12 @@ public final class HostnameResolver {
             cache.putUnresolved(name, now);
             return name;
         }
+    }
+
+    /** Without a PTR record, the system's resolver returns the address, which must not replace a name. */
+    private String canonicalName(String name) throws IOException {
+        String canonical = names.canonicalName(name, settings.dnsLimit());
+        return Addresses.isLiteral(canonical) ? name : canonical;
     }
 
     /** Notes that a server which was reached by one name calls itself by another. */

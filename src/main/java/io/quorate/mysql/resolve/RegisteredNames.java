@@ -4,6 +4,9 @@ import io.quorate.model.InstanceKey;
 import io.quorate.mysql.SourceChange;
 import io.quorate.mysql.sql.ServerException;
 import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -19,15 +22,30 @@ public final class RegisteredNames {
 
     private final Supplier<? extends Map<InstanceKey, String>> registered;
     private final Identification identification;
+    private final BooleanSupplier skipsBinlogServers;
+    private final Set<InstanceKey> binlogServers = ConcurrentHashMap.newKeySet();
 
     /** Asks a server, by one of its names, for what no two have in common. */
     public interface Identification {
         String of(InstanceKey key) throws ServerException;
     }
 
-    public RegisteredNames(Supplier<? extends Map<InstanceKey, String>> registered, Identification identification) {
+    public RegisteredNames(
+            Supplier<? extends Map<InstanceKey, String>> registered,
+            Identification identification,
+            BooleanSupplier skipsBinlogServers) {
+        this.skipsBinlogServers = skipsBinlogServers;
         this.registered = registered;
         this.identification = identification;
+    }
+
+    /** Notes the kind of a server: binlog servers cannot answer the identifying query. */
+    public void probed(InstanceKey key, boolean isBinlogServer) {
+        if (isBinlogServer) {
+            binlogServers.add(key);
+        } else {
+            binlogServers.remove(key);
+        }
     }
 
     /** The same change, by the registered name if there is one. */
@@ -42,6 +60,9 @@ public final class RegisteredNames {
     }
 
     private boolean leadsTo(InstanceKey source, InstanceKey alias) {
+        if (binlogServers.contains(source) && skipsBinlogServers.getAsBoolean()) {
+            return true;
+        }
         try {
             if (identification.of(alias).equals(identification.of(source))) {
                 return true;

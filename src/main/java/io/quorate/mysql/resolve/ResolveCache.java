@@ -17,13 +17,17 @@ final class ResolveCache {
     /** More names than that: those that lapsed go, else all. */
     static final int MOST = 20_000;
 
-    private final Duration expiry;
+    private volatile Duration expiry;
     private final Map<String, Entry> entries = new ConcurrentHashMap<>();
 
     private record Entry(String resolved, Instant ends) {}
 
     ResolveCache(Duration expiry) {
         this.expiry = expiry;
+    }
+
+    void expireNewEntriesAfter(Duration newExpiry) {
+        expiry = newExpiry;
     }
 
     Optional<String> get(String name, Instant now) {

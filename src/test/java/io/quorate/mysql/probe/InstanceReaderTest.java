@@ -169,7 +169,6 @@ class InstanceReaderTest {
     void theQuerysAnswerWinsOverThePattern() {
         Settings.Probing patterns = new Settings.Probing(
                 Map.of(),
-                false,
                 true,
                 Optional.of(UserPattern.compile("\\.(dc[0-9]+)$")),
                 Optional.of(UserPattern.compile("no group")),

@@ -108,7 +108,7 @@ class ProbeScriptTest {
     @Test
     void findsABinlogServerWhenAskedToLookForOne() throws SQLException {
         Settings.Probing looking =
-                new Settings.Probing(Map.of(), false, false, Optional.empty(), Optional.empty(), Optional.empty());
+                new Settings.Probing(Map.of(), false, Optional.empty(), Optional.empty(), Optional.empty());
         FakeSession relay = new FakeSession()
                 .answers(
                         "SHOW VARIABLES LIKE 'maxscale%'",

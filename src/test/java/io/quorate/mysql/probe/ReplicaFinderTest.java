@@ -12,7 +12,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 class ReplicaFinderTest {
 
-    private final ReplicaFinder finder = new ReplicaFinder(host -> host, 3306, false);
+    private final ReplicaFinder finder = new ReplicaFinder(host -> host, 3306);
 
     private static List<Row> listed(String... hostsAndPorts) {
         return Stream.of(hostsAndPorts)
@@ -63,11 +63,11 @@ class ReplicaFinderTest {
     }
 
     @Test
-    void aTrustedListIsNotCompletedUnlessItNamesNone() {
-        ReplicaFinder trusting = new ReplicaFinder(host -> host, 3306, true);
-        assertThat(trusting.find(listed("db2/3306", "/3310"), true, threads("db2:1", "db3:1")))
-                .containsExactly(key("db2", 3306));
-        assertThat(trusting.find(listed("/3310"), true, threads("db3:1"))).containsExactly(key("db3", 3310));
+    void aCdcReaderDoesNotHideAReplicaWithoutReportHost() {
+        assertThat(finder.find(listed("cdc/3306", "/3310"), true, threads("cdc:1", "db3:1")))
+                .contains(key("db3", 3310));
+        assertThat(finder.find(listed("cdc/0", "/3310"), true, threads("cdc:1", "db3:1")))
+                .contains(key("db3", 3310));
     }
 
     @ParameterizedTest

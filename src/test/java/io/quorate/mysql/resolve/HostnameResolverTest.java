@@ -156,4 +156,18 @@ class HostnameResolverTest {
         assertThat(resolver.resolve("db1,db2")).isEqualTo("db1,db2");
         assertThat(names.asked).isZero();
     }
+
+    @Test
+    void aNameWithoutPtrRecordIsKept() {
+        names.canonical.putAll(Map.of("db1", "10.0.0.7", "db2", "fd00:0:0:0:0:0:0:7"));
+        assertThat(resolver(ResolveMethod.CNAME).resolve("db1")).isEqualTo("db1");
+        assertThat(resolver(ResolveMethod.ADDR).resolve("db2")).isEqualTo("db2");
+    }
+
+    @Test
+    void onlyAddrNamesAnAddress() {
+        names.canonical.put("10.0.0.7", "db1");
+        assertThat(resolver(ResolveMethod.CNAME).resolve("10.0.0.7")).isEqualTo("10.0.0.7");
+        assertThat(resolver(ResolveMethod.ADDR).resolve("10.0.0.7")).isEqualTo("db1");
+    }
 }

@@ -20,10 +20,14 @@ class RegisteredNamesTest {
     /** What answers at the virtual name; empty: nobody does. */
     private Optional<InstanceKey> atVip = Optional.of(DB1);
 
-    private final RegisteredNames names = new RegisteredNames(() -> Map.of(DB1, "vip"), key -> {
-        InstanceKey there = key.equals(VIP) ? atVip.orElseThrow(RegisteredNamesTest::silence) : key;
-        return "server " + there;
-    });
+    private boolean skipsBinlogServers = true;
+    private final RegisteredNames names = new RegisteredNames(
+            () -> Map.of(DB1, "vip"),
+            key -> {
+                InstanceKey there = key.equals(VIP) ? atVip.orElseThrow(RegisteredNamesTest::silence) : key;
+                return "server " + there;
+            },
+            () -> skipsBinlogServers);
 
     private static ServerException silence() {
         ProbeFailure failure = new ProbeFailure(ProbeFailure.Kind.TIMEOUT, "vip does not answer", false);
@@ -55,6 +59,15 @@ class RegisteredNamesTest {
     @Test
     void norIsOneWhereNobodyAnswers() {
         atVip = Optional.empty();
+        assertThat(written(DB1)).isEqualTo(DB1);
+    }
+
+    @Test
+    void theCheckOfABinlogServerCanBeSkipped() {
+        atVip = Optional.empty();
+        names.probed(DB1, true);
+        assertThat(written(DB1)).isEqualTo(VIP);
+        skipsBinlogServers = false;
         assertThat(written(DB1)).isEqualTo(DB1);
     }
 }
