@@ -51,7 +51,7 @@ class LayersTest {
             service: analysis operations.plan recovery.plan policy statemachine operations api readmodel log audit publishing
             service.local: service config analysis operations.plan operations recovery.plan recovery.run supervision \
             readmodel log statemachine publishing
-            readiness: service config api analysis operations.plan operations recovery.plan policy supervision readmodel \
+            readiness: audit service config api analysis operations.plan operations recovery.plan policy supervision readmodel \
             log statemachine
             http: service policy analysis statemachine operations.plan operations api readmodel log audit publishing
             metrics: service analysis recovery.plan statemachine api readmodel log

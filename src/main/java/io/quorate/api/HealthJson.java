@@ -30,7 +30,8 @@ public record HealthJson(
         Instant lastReported,
         Optional<Membership> membership,
         List<GroupStatus.MemberStatus> backendNodes,
-        List<Store> stores)
+        List<Store> stores,
+        boolean isObserveOnly)
         implements Json.Body {
 
     /**
@@ -92,6 +93,9 @@ public record HealthJson(
             Json.writeStrings(json, "RaftHealthyMembers", membership.get().healthyMembers());
         } else {
             json.writeNullField("RaftHealthyMembers");
+        }
+        if (isObserveOnly) {
+            json.writeBooleanField("ObserveOnly", true);
         }
         if (!stores.isEmpty()) {
             writeStores(json);

@@ -70,10 +70,15 @@ public record Settings(
      * @param tlsRequirementTtl {@code TLSCacheTTLFactor} poll intervals; zero for no expiry
      * @param maxPacketBytes {@code MySQLTopologyMaxAllowedPacket}; zero or less for the server's limit
      * @param skipBinlogServerUnresolveCheck {@code SkipBinlogServerUnresolveCheck}
+     * @param isObserveOnly {@code ObserveOnly}: statements that could change a server are not sent
      */
-    public record Options(Duration tlsRequirementTtl, int maxPacketBytes, boolean skipBinlogServerUnresolveCheck) {
+    public record Options(
+            Duration tlsRequirementTtl,
+            int maxPacketBytes,
+            boolean skipBinlogServerUnresolveCheck,
+            boolean isObserveOnly) {
 
-        public static final Options DEFAULT = new Options(Duration.ofSeconds(500), -1, true);
+        public static final Options DEFAULT = new Options(Duration.ofSeconds(500), -1, true, false);
     }
 
     /**

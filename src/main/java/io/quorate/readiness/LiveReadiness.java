@@ -100,7 +100,12 @@ public final class LiveReadiness implements ReadinessQueries {
         return Optional.of(ReadinessDocument.of(readiness, outlook -> steps(outlook, cluster)));
     }
 
-    private static List<Preview.Line> steps(Outlook outlook, ClusterView cluster) {
+    /** The outlook of each current failure. */
+    List<Outlook> failures(ClusterView cluster) {
+        return outlooks(cluster, nodes(), clock.instant()).present();
+    }
+
+    static List<Preview.Line> steps(Outlook outlook, ClusterView cluster) {
         return outlook.succession()
                 .script()
                 .map(script -> PlanPreview.lines(script.plan(), cluster.topology()))

@@ -19,7 +19,8 @@ public record NodeFacts(
         String database,
         Instant startedAt,
         Optional<String> trouble,
-        List<PublishingFacts> stores) {
+        List<PublishingFacts> stores,
+        boolean isObserveOnly) {
 
     public NodeFacts {
         stores = List.copyOf(stores);
@@ -33,12 +34,12 @@ public record NodeFacts(
             String database,
             Instant startedAt,
             Optional<String> trouble) {
-        this(hostname, token, version, database, startedAt, trouble, List.of());
+        this(hostname, token, version, database, startedAt, trouble, List.of(), false);
     }
 
     /** The same with how these stores fare. */
     public NodeFacts publishingIn(List<PublishingFacts> others) {
-        return new NodeFacts(hostname, token, version, database, startedAt, trouble, others);
+        return new NodeFacts(hostname, token, version, database, startedAt, trouble, others, isObserveOnly);
     }
 
     public boolean isHealthy() {

@@ -5,9 +5,9 @@ import io.quorate.model.Instance;
 import io.quorate.model.InstanceKey;
 import io.quorate.model.Member;
 import io.quorate.model.RecoveryRecord;
-import io.quorate.publishing.HostNames;
 import io.quorate.publishing.PrimaryEntries;
 import io.quorate.readmodel.ClusterView;
+import io.quorate.service.port.Ports;
 import io.quorate.statemachine.ClusterState;
 import io.quorate.statemachine.KeyValueChange.Condition;
 import io.quorate.statemachine.KeyValueChange.WriteKeyValues;
@@ -25,13 +25,14 @@ import java.util.concurrent.CompletionStage;
 import java.util.function.Supplier;
 
 /** Publishes the primaries of clusters in the key-value store, from which they are copied to external stores. */
-public record Publication(FleetLookup fleet, Changes changes, HostNames hostNames, String keyPrefix) {
+public record Publication(FleetLookup fleet, Changes changes, Ports ports, String keyPrefix) {
 
     /** The entries written for this many writable primaries. */
     public record Pairs(int primaries, Map<String, String> pairs) {}
 
     /** Refused while a recovery runs, or if a primary was published in the meantime. */
     public CompletionStage<Pairs> publish(Requester by, Supplier<Collection<ClusterView>> clusters) {
+        ObserveOnly.refuseUnlessDryRun(ports, by);
         // The state first: what a recovery publishes during the lookup is newer than its result.
         ClusterState before = fleet.state();
         List<CompletableFuture<Map<String, String>>> found = new ArrayList<>();
@@ -43,7 +44,7 @@ public record Publication(FleetLookup fleet, Changes changes, HostNames hostName
             if (head.isPresent()) {
                 running(cluster, before).ifPresent(Publication::refuse);
                 String base = keyPrefix.replaceAll("/+$", "") + "/" + cluster.alias();
-                found.add(PrimaryEntries.of(hostNames, base, head.get()).toCompletableFuture());
+                found.add(PrimaryEntries.of(ports.hostNames(), base, head.get()).toCompletableFuture());
                 unchanged.add(Condition.version(base, before.keyValues().version(base)));
                 stale.addAll(PrimaryEntries.partsOf(base));
             }

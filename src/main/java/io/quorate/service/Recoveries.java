@@ -87,6 +87,7 @@ public record Recoveries(FleetLookup fleet, Changes changes, Ports ports) {
     }
 
     private RecoveryCommands commands(Requester by, String description) {
+        ObserveOnly.refuseUnlessDryRun(ports, by);
         return ports.recovery().under(by.repeatable(description));
     }
 }

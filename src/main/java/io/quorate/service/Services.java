@@ -62,10 +62,11 @@ public record Services(Ports ports, Options options) {
     }
 
     public Publication publication() {
-        return new Publication(fleet(), changes(), ports.hostNames(), options.keyPrefix());
+        return new Publication(fleet(), changes(), ports, options.keyPrefix());
     }
 
     public CompletionStage<OperationReport> run(Requester by, Operation operation, Optional<String> planId) {
+        ObserveOnly.refuseUnlessDryRun(ports, by);
         return ports.operations()
                 .run(new OperationRequest(operation, by.user(), by.isDryRun(), planId, Optional.of(by.id())));
     }

@@ -7,6 +7,17 @@ public final class RecoveryKeys {
 
     static final Area AREA = new Area("Failure detection and recovery");
 
+    public static final Key<Boolean> OBSERVE_ONLY = AREA.flag("ObserveOnly", false)
+            .from(Origin.QUORATE)
+            .restart()
+            .says("[Run beside orchestrator](../migrating.md#1-observe): change no server, run no hook, publish no key,"
+                    + " and audit what would have been done. Set it on every node.");
+    public static final Key<Boolean> IMPORT_ON_FIRST_START = AREA.flag("ImportOnFirstStart", true)
+            .from(Origin.QUORATE)
+            .restart()
+            .says(
+                    "With an empty store, [import](../migrating.md#automatic-import) the state that orchestrator or ham4db"
+                            + " left in the configured backend.");
     public static final Key<Boolean> REDUCE_REPLICATION_ANALYSIS_COUNT = AREA.flag(
                     "ReduceReplicationAnalysisCount", true)
             .noMeaning("All servers are always analyzed.")

@@ -70,7 +70,7 @@ final class EmergencyCrew {
     List<ForcedReconnect> act(
             List<Diagnosis> diagnoses, List<EmergencyAction> waiting, Topology topology, Instant now) {
         List<ForcedReconnect> started = new ArrayList<>();
-        if (environment.recovery().log().leadership().isLeader()) {
+        if (mayChangeServers(topology)) {
             topology.members().stream()
                     .filter(replica -> isLeftInterrupted(replica, now))
                     .forEach(replica ->
@@ -80,7 +80,7 @@ final class EmergencyCrew {
         for (EmergencyAction action : waiting) {
             boolean isPrimary =
                     topology.heads().stream().anyMatch(head -> head.key().equals(action.about()));
-            if (environment.recovery().log().leadership().isLeader() && isCovered(isPrimary, topology)) {
+            if (mayChangeServers(topology) && isCovered(isPrimary, topology)) {
                 started.addAll(reconnect(action, topology, now));
             }
         }
@@ -149,9 +149,14 @@ final class EmergencyCrew {
         return selection.targets();
     }
 
+    private boolean mayChangeServers(Topology topology) {
+        return environment.recovery().log().leadership().isLeader()
+                && !environment.policy(topology.name()).recovery().scope().isObserveOnly();
+    }
+
     private boolean mayTouchServers(Diagnosis diagnosis, Topology topology) {
         ReplicatedLog log = environment.recovery().log();
-        return log.leadership().isLeader()
+        return mayChangeServers(topology)
                 && !log.state().recoveries().areDisabled()
                 && isWanted(
                         diagnosis, topology, environment.policy(topology.name()).recovery());

@@ -95,6 +95,8 @@ class CatalogueTest {
                         "JmxPassword=",
                         "JmxReadOnly=false",
                         "WriteProbeTable=quorate.write_probe",
+                        "ObserveOnly=false",
+                        "ImportOnFirstStart=true",
                         "FailureConfirmationAttempts=1",
                         "FailureConfirmationSeconds=0",
                         "FailureConfirmationReplicas=1",

@@ -16,7 +16,10 @@ public record NodeDocument(
         @Says("Why it is not healthy; null when it is.") Optional<String> trouble,
         boolean isLeader,
         @Says("Null while no leader is known.") Optional<String> leader,
-        @Says("Grows with each new leadership.") long epoch) {
+        @Says("Grows with each new leadership.") long epoch,
+
+        @Says("Whether ObserveOnly keeps the node from changing anything.")
+        boolean isObserveOnly) {
 
     public static NodeDocument of(NodeFacts node, Leadership leadership) {
         return new NodeDocument(
@@ -28,6 +31,7 @@ public record NodeDocument(
                 node.trouble(),
                 leadership.isLeader(),
                 leadership.leader(),
-                leadership.epoch());
+                leadership.epoch(),
+                node.isObserveOnly());
     }
 }

@@ -8,6 +8,7 @@ import io.quorate.operations.run.OperationServices;
 import io.quorate.readmodel.ClusterView;
 import io.quorate.readmodel.ReadModel;
 import io.quorate.settings.PseudoGtidKeys;
+import io.quorate.settings.RecoveryKeys;
 import java.security.SecureRandom;
 
 /** Has markers written every few seconds ({@code AutoPseudoGTID}). */
@@ -17,7 +18,7 @@ final class PseudoGtidSchedule {
 
     static void start(
             Configuration configuration, ActorSystem<?> system, OperationServices workshop, ReadModel readModel) {
-        if (!configuration.get(PseudoGtidKeys.AUTO_PSEUDO_GTID)) {
+        if (!configuration.get(PseudoGtidKeys.AUTO_PSEUDO_GTID) || configuration.get(RecoveryKeys.OBSERVE_ONLY)) {
             return;
         }
         MarkerInjection injection = new MarkerInjection(

@@ -15,6 +15,7 @@ import io.quorate.config.mapping.ToMysql;
 import io.quorate.config.mapping.ToSupervision;
 import io.quorate.discovery.ClusterRecognition;
 import io.quorate.hooks.HookPoint;
+import io.quorate.hooks.HookResult;
 import io.quorate.hooks.HookSettings;
 import io.quorate.hooks.RoleSwap;
 import io.quorate.log.ReplicatedLog;
@@ -43,6 +44,7 @@ import io.quorate.readiness.FilterReport;
 import io.quorate.readiness.IncompleteDataTags;
 import io.quorate.readiness.LiveReadiness;
 import io.quorate.readiness.NamedFilters;
+import io.quorate.readiness.ObserverAudit;
 import io.quorate.readmodel.ClusterView;
 import io.quorate.readmodel.LiveReadModel;
 import io.quorate.readmodel.ProbeSample;
@@ -61,7 +63,6 @@ import io.quorate.service.local.OperatorRecovery;
 import io.quorate.service.local.OperatorTakeovers;
 import io.quorate.service.port.LocalMember;
 import io.quorate.service.port.Ports;
-import io.quorate.service.port.ReadinessQueries;
 import io.quorate.settings.ClassificationKeys;
 import io.quorate.settings.DiscoveryKeys;
 import io.quorate.settings.PublishingKeys;
@@ -76,6 +77,7 @@ import io.quorate.supervision.Supervisors;
 import io.quorate.supervision.WritableReplicaRepair;
 import java.time.Duration;
 import java.time.InstantSource;
+import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -168,15 +170,17 @@ final class Watch {
                 context.getSystem(),
                 "Cleanup of orphaned recoveries failed",
                 new ForsakenRecoveries(log, work, clock)::look);
-        PeriodicTask.each(
-                PendingReplicas.EVERY,
-                context.getSystem(),
-                "Retry of pending replicas failed",
-                new PendingReplicas(surroundings)::retry);
-        keeper.seat()
-                .filter(LocalMember::isRaft)
-                .ifPresent(member ->
-                        IsolationSchedule.start(configuration, context.getSystem(), surroundings, readModel, member));
+        LiveReadiness readiness = foresight(surroundings, hooks);
+        if (isObserveOnly()) {
+            LOG.warn("ObserveOnly is set: this node changes no server, runs no hook and publishes no key");
+            PeriodicTask.each(
+                    ObserverAudit.EVERY,
+                    context.getSystem(),
+                    "Observe-only audit failed",
+                    new ObserverAudit(readModel, readiness, audit)::record);
+        } else {
+            startBackgroundRepairs(surroundings);
+        }
         TopologyRecording.start(configuration, context.getSystem(), log, readModel, clock);
 
         Reload asked = new Reload(live, audit, executor("quorate.operation-io"));
@@ -189,7 +193,7 @@ final class Watch {
                         context.getSystem(),
                         started,
                         OperatorTakeovers.start(context, surroundings, live, discovery::probe),
-                        foresight(surroundings, hooks),
+                        readiness,
                         new OnRequest(new RequestBook(log, clock, keeper.node())),
                         Optional.empty()),
                 operations(discovery, surroundings),
@@ -198,6 +202,22 @@ final class Watch {
                 keeper.seat(),
                 audit,
                 asked);
+    }
+
+    private boolean isObserveOnly() {
+        return configuration.get(RecoveryKeys.OBSERVE_ONLY);
+    }
+
+    private void startBackgroundRepairs(RecoveryServices surroundings) {
+        PeriodicTask.each(
+                PendingReplicas.EVERY,
+                context.getSystem(),
+                "Retry of pending replicas failed",
+                new PendingReplicas(surroundings)::retry);
+        keeper.seat()
+                .filter(LocalMember::isRaft)
+                .ifPresent(member ->
+                        IsolationSchedule.start(configuration, context.getSystem(), surroundings, readModel, member));
     }
 
     /** To be closed at the end. */
@@ -289,7 +309,7 @@ final class Watch {
                         live.part(ToSupervision::discovery),
                         live.part(ToSupervision::housekeeping),
                         new InheritedHooks(environment.recovery(), keeper.seat()),
-                        onlooker(surroundings, fleet),
+                        isObserveOnly() ? seen -> {} : onlooker(surroundings, fleet),
                         clock),
                 "supervisors");
         supervisors = started;
@@ -329,7 +349,7 @@ final class Watch {
                 : started.run(request);
     }
 
-    private ReadinessQueries foresight(RecoveryServices surroundings, Supplier<HookSets> hooks) {
+    private LiveReadiness foresight(RecoveryServices surroundings, Supplier<HookSets> hooks) {
         Supplier<NamedFilters> filters = live.part(NamedFilters::of);
         FilterReport.start(context.getSystem(), readModel, filters);
         IncompleteDataTags.start(context.getSystem(), readModel, log);
@@ -364,7 +384,9 @@ final class Watch {
                 keeper.node(),
                 log,
                 gateways,
-                publishing.before(new TimedHooks(hooks, metrics)),
+                isObserveOnly()
+                        ? (point, values, listener) -> HookResult.of(point, List.of())
+                        : publishing.before(new TimedHooks(hooks, metrics)),
                 policies,
                 configuration.get(PublishingKeys.KV_CLUSTER_MASTER_PREFIX),
                 executor("quorate.operation-io"),

@@ -13,6 +13,7 @@ import io.quorate.mysql.jdbc.JdbcServerGateways;
 import io.quorate.probing.WriteProbing;
 import io.quorate.readmodel.ClusterView;
 import io.quorate.readmodel.ReadModel;
+import io.quorate.settings.RecoveryKeys;
 import io.quorate.settings.TopologyKeys;
 import io.quorate.supervision.Supervisors;
 import java.time.Duration;
@@ -46,6 +47,9 @@ final class WriteProbeSchedule {
             ActorRef<Supervisors.Command> supervisors,
             Executor blocking,
             InstantSource clock) {
+        if (configuration.get(RecoveryKeys.OBSERVE_ONLY)) {
+            return;
+        }
         ToProbing.writes(configuration).ifPresent(table -> {
             Duration limit = configuration.duration(TopologyKeys.WRITE_PROBE_TIMEOUT_SECONDS);
             WriteProbing probing = new WriteProbing(

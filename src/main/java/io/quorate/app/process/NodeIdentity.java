@@ -3,12 +3,14 @@ package io.quorate.app.process;
 import io.quorate.config.Configuration;
 import io.quorate.config.mapping.ToJournal;
 import io.quorate.readmodel.NodeFacts;
+import io.quorate.settings.RecoveryKeys;
 import java.net.InetAddress;
 import java.net.UnknownHostException;
 import java.security.SecureRandom;
 import java.time.Instant;
 import java.time.InstantSource;
 import java.util.HexFormat;
+import java.util.List;
 import java.util.Optional;
 
 /** Who this node is: made once at its start. */
@@ -21,7 +23,14 @@ public final class NodeIdentity {
     public NodeIdentity(Configuration configuration, InstantSource clock) {
         Instant now = clock.instant();
         facts = new NodeFacts(
-                hostname(), token(), Version.text(), ToJournal.description(configuration), now, Optional.empty());
+                hostname(),
+                token(),
+                Version.text(),
+                ToJournal.description(configuration),
+                now,
+                Optional.empty(),
+                List.of(),
+                configuration.get(RecoveryKeys.OBSERVE_ONLY));
     }
 
     /** @param trouble why the node is not healthy; empty when it is */
@@ -29,7 +38,14 @@ public final class NodeIdentity {
         return trouble.isEmpty()
                 ? facts
                 : new NodeFacts(
-                        facts.hostname(), facts.token(), facts.version(), facts.database(), facts.startedAt(), trouble);
+                        facts.hostname(),
+                        facts.token(),
+                        facts.version(),
+                        facts.database(),
+                        facts.startedAt(),
+                        trouble,
+                        facts.stores(),
+                        facts.isObserveOnly());
     }
 
     /** This machine's name; {@code localhost} where it has none that resolves. */

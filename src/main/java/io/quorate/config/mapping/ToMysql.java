@@ -8,6 +8,7 @@ import io.quorate.settings.ClassificationKeys;
 import io.quorate.settings.DiscoveryKeys;
 import io.quorate.settings.Key;
 import io.quorate.settings.PseudoGtidKeys;
+import io.quorate.settings.RecoveryKeys;
 import io.quorate.settings.TopologyKeys;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -42,7 +43,8 @@ public final class ToMysql {
         return new Settings.Options(
                 c.duration(DiscoveryKeys.INSTANCE_POLL_SECONDS).multipliedBy(c.get(TopologyKeys.TLS_CACHE_TTL_FACTOR)),
                 c.get(TopologyKeys.MYSQL_TOPOLOGY_MAX_ALLOWED_PACKET),
-                c.get(DiscoveryKeys.SKIP_BINLOG_SERVER_UNRESOLVE_CHECK));
+                c.get(DiscoveryKeys.SKIP_BINLOG_SERVER_UNRESOLVE_CHECK),
+                c.get(RecoveryKeys.OBSERVE_ONLY));
     }
 
     private static Settings.TimeLimits limits(Configuration c) {

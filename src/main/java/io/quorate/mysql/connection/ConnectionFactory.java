@@ -253,7 +253,8 @@ public final class ConnectionFactory {
                     connection,
                     wire,
                     abandoned.computeIfAbsent(key, k -> new AbandonedStatements()),
-                    attempt.isBackDoor());
+                    attempt.isBackDoor(),
+                    settings.options().isObserveOnly());
         } catch (SQLException e) {
             boolean isWithoutTls = encrypted && e.getErrorCode() == 0 && !Failures.isNetwork(e);
             SQLException failure = isWithoutTls ? new SQLException(new SSLException(e.getMessage(), e)) : e;

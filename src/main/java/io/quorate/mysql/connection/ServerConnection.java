@@ -45,6 +45,7 @@ public final class ServerConnection implements Session {
     private final ServerSession state;
     private final long connectionId;
     private final boolean isThroughBackDoor;
+    private final boolean isObserveOnly;
     private final long openedAt = System.nanoTime();
     private int silenceMillis;
     private Duration readLimit = Duration.ZERO;
@@ -52,8 +53,13 @@ public final class ServerConnection implements Session {
 
     /** Sets up the session; {@link #limitReads} must follow. */
     ServerConnection(
-            Connection connection, SocketTransport wire, AbandonedStatements abandoned, boolean isThroughBackDoor)
+            Connection connection,
+            SocketTransport wire,
+            AbandonedStatements abandoned,
+            boolean isThroughBackDoor,
+            boolean isObserveOnly)
             throws SQLException {
+        this.isObserveOnly = isObserveOnly;
         this.isThroughBackDoor = isThroughBackDoor;
         this.abandoned = abandoned;
         this.connection = connection;
@@ -63,6 +69,9 @@ public final class ServerConnection implements Session {
         this.state = driver.getSession().getServerSession();
         this.connectionId = driver.getSession().getThreadId();
         setUp(SESSION_SETUP);
+        if (isObserveOnly) {
+            setUp(ReadOnlySql.SESSION_SETUP);
+        }
     }
 
     /** A binlog server may reject these statements; it has no transactions. */
@@ -154,6 +163,9 @@ public final class ServerConnection implements Session {
     }
 
     private List<List<Row>> answers(List<String> statements) throws SQLException {
+        if (isObserveOnly) {
+            ReadOnlySql.require(statements);
+        }
         long began = System.nanoTime();
         try {
             List<List<Row>> answers = execute(String.join(SEPARATOR, statements));

@@ -35,10 +35,17 @@ public final class Failures {
     /** The server says goodbye while it shuts down. */
     private static final int SHUTTING_DOWN = 1053;
 
-    /** Not a number of the server. */
+    /** The server has no negative error numbers. */
     private static final int BLOCKED = -2;
 
+    private static final int NOT_SENT = -3;
+
     private Failures() {}
+
+    /** A statement was not sent because this node may not send it. The connection stays usable. */
+    public static SQLException notSent(String reason) {
+        return new SQLException(reason, "HY000", NOT_SENT);
+    }
 
     /** A statement was not sent because it would time out like the ones before it. The connection stays usable. */
     public static SQLException blocked(String reason) {
@@ -75,6 +82,10 @@ public final class Failures {
         int number = error instanceof SQLException sql ? sql.getErrorCode() : 0;
         if (number == BLOCKED) {
             return new ServerException(new ProbeFailure(Kind.TIMEOUT, key + ": " + error.getMessage(), true), 0, error);
+        }
+        if (number == NOT_SENT) {
+            return new ServerException(
+                    new ProbeFailure(Kind.SERVER_ERROR, key + ": " + error.getMessage(), isPartial), 0, error);
         }
         Kind kind = kind(error, number);
         return new ServerException(new ProbeFailure(kind, message(key, kind, error, number), isPartial), number, error);

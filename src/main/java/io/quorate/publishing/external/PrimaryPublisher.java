@@ -13,6 +13,7 @@ import io.quorate.readmodel.PublishingFacts;
 import io.quorate.readmodel.ReadModel;
 import io.quorate.recovery.run.RecoveryServices;
 import io.quorate.settings.PublishingKeys;
+import io.quorate.settings.RecoveryKeys;
 import io.quorate.statemachine.ClusterBook;
 import io.quorate.statemachine.ClusterState;
 import io.quorate.statemachine.KeyValueChange.Condition;
@@ -77,11 +78,16 @@ public final class PrimaryPublisher implements AutoCloseable {
             HostNames hostNames,
             InstantSource clock) {
         String prefix = configuration.get(PublishingKeys.KV_CLUSTER_MASTER_PREFIX);
+        boolean isObserveOnly = configuration.get(RecoveryKeys.OBSERVE_ONLY);
         Publisher publisher = Publisher.start(
-                ToKeyValueStores.stores(configuration), new PublicationSteps(log, prefix, clock), clock);
+                isObserveOnly ? List.of() : ToKeyValueStores.stores(configuration),
+                new PublicationSteps(log, prefix, clock),
+                clock);
         PrimaryPublisher publishing = new PrimaryPublisher(
                 log, new StoredPrimaries(prefix), publisher, new PrimarySubmission(log, readModel, hostNames, prefix));
-        publishing.listen();
+        if (!isObserveOnly) {
+            publishing.listen();
+        }
         return publishing;
     }
 

@@ -12,8 +12,14 @@ import java.util.Optional;
  * @param filter the clusters in which it begins by itself; empty for all
  * @param key the key that says so, or the setting of the cluster's own policy; empty where none does
  * @param objection why it is never begun, not even on command; empty when it may be
+ * @param isObserveOnly whether this node starts no recovery of any kind
  */
-public record KindRule(RecoveryKind kind, Optional<ClusterFilter> filter, String key, Optional<String> objection) {
+public record KindRule(
+        RecoveryKind kind,
+        Optional<ClusterFilter> filter,
+        String key,
+        Optional<String> objection,
+        boolean isObserveOnly) {
 
     /** What the policy of a single cluster calls {@link RecoveryPolicy.Scope#primaries()}. */
     public static final String OF_PRIMARIES = "recoverPrimary";
@@ -22,7 +28,7 @@ public record KindRule(RecoveryKind kind, Optional<ClusterFilter> filter, String
     public static final String OF_INTERMEDIATE_SOURCES = "recoverIntermediate";
 
     public static KindRule of(RecoveryKind kind, RecoveryPolicy policy) {
-        return switch (kind) {
+        KindRule rule = switch (kind) {
             case PRIMARY, CO_PRIMARY ->
                 filtered(kind, policy.scope().primaries(), "RecoverMasterClusterFilters", OF_PRIMARIES);
             case INTERMEDIATE_SOURCE, GROUP_MEMBER ->
@@ -47,6 +53,8 @@ public record KindRule(RecoveryKind kind, Optional<ClusterFilter> filter, String
                                 + policy.constraints().decider(RecoveryKeys.RECOVER_NON_WRITEABLE_MASTER)
                                 + " enables it");
         };
+        return new KindRule(
+                kind, rule.filter, rule.key, rule.objection, policy.scope().isObserveOnly());
     }
 
     private static String semiSyncSwitch(RecoveryPolicy.Constraints constraints) {
@@ -55,16 +63,16 @@ public record KindRule(RecoveryKind kind, Optional<ClusterFilter> filter, String
     }
 
     private static KindRule filtered(RecoveryKind kind, ClusterFilter filter, String key, String setting) {
-        return new KindRule(kind, Optional.of(filter), filter.isDecided() ? setting : key, Optional.empty());
+        return new KindRule(kind, Optional.of(filter), filter.isDecided() ? setting : key, Optional.empty(), false);
     }
 
     private static KindRule everywhere(RecoveryKind kind, String key, boolean isOn, String objection) {
-        return new KindRule(kind, Optional.empty(), key, isOn ? Optional.empty() : Optional.of(objection));
+        return new KindRule(kind, Optional.empty(), key, isOn ? Optional.empty() : Optional.of(objection), false);
     }
 
     /** The same, which is not begun for this reason. */
     public KindRule objecting(String reason) {
-        return new KindRule(kind, filter, key, Optional.of(reason));
+        return new KindRule(kind, filter, key, Optional.of(reason), isObserveOnly);
     }
 
     /** The first entry of the filter that covers the cluster; empty when none does, or there is no filter. */

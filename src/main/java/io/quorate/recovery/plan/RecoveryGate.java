@@ -27,6 +27,13 @@ import java.util.Optional;
  */
 public final class RecoveryGate {
 
+    /** The result of {@link Gate#GLOBAL_SWITCH} on an observe-only node. Not even an operator's command passes it. */
+    public static final Check OBSERVE_ONLY = Check.fail(
+            Gate.GLOBAL_SWITCH,
+            "this node is in observe-only mode and changes nothing",
+            "ObserveOnly",
+            "stop orchestrator, remove ObserveOnly on every node and restart them");
+
     private static final String FORCED = "bypassed by an operator's command";
 
     private final FailureSummary failure;
@@ -109,7 +116,7 @@ public final class RecoveryGate {
         return List.of(
                 running(),
                 kindSwitch(),
-                Check.notReached(Gate.GLOBAL_SWITCH, FORCED),
+                kind.isObserveOnly() ? OBSERVE_ONLY : Check.notReached(Gate.GLOBAL_SWITCH, FORCED),
                 Check.notReached(Gate.CLUSTER_FILTER, FORCED),
                 Check.notReached(Gate.DOWNTIME, FORCED),
                 Check.notReached(Gate.MAINTENANCE, FORCED),
@@ -144,6 +151,9 @@ public final class RecoveryGate {
     }
 
     private Check globalSwitch() {
+        if (kind.isObserveOnly()) {
+            return OBSERVE_ONLY;
+        }
         return facts.areDisabled()
                 ? Check.fail(
                         Gate.GLOBAL_SWITCH,

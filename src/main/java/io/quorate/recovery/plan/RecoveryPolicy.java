@@ -64,7 +64,8 @@ public record RecoveryPolicy(
                 values.clusterFilter(RecoveryKeys.RECOVER_MASTER_CLUSTER_FILTERS),
                 values.clusterFilter(RecoveryKeys.RECOVER_INTERMEDIATE_MASTER_CLUSTER_FILTERS),
                 values.duration(RecoveryKeys.RECOVERY_PERIOD_BLOCK_SECONDS),
-                values.duration(RecoveryKeys.FAILURE_DETECTION_PERIOD_BLOCK_MINUTES));
+                values.duration(RecoveryKeys.FAILURE_DETECTION_PERIOD_BLOCK_MINUTES),
+                values.get(RecoveryKeys.OBSERVE_ONLY));
     }
 
     private static Constraints constraints(Values values) {
@@ -151,17 +152,18 @@ public record RecoveryPolicy(
             ClusterFilter primaries,
             ClusterFilter intermediateSources,
             Duration recoveryBlock,
-            Duration detectionBlock) {
+            Duration detectionBlock,
+            boolean isObserveOnly) {
 
         public static final Scope DEFAULT =
-                new Scope(ClusterFilter.NONE, ClusterFilter.NONE, Duration.ofHours(1), Duration.ofHours(1));
+                new Scope(ClusterFilter.NONE, ClusterFilter.NONE, Duration.ofHours(1), Duration.ofHours(1), false);
 
         public Scope withPrimaries(ClusterFilter filters) {
-            return new Scope(filters, intermediateSources, recoveryBlock, detectionBlock);
+            return new Scope(filters, intermediateSources, recoveryBlock, detectionBlock, isObserveOnly);
         }
 
         public Scope withIntermediateSources(ClusterFilter filters) {
-            return new Scope(primaries, filters, recoveryBlock, detectionBlock);
+            return new Scope(primaries, filters, recoveryBlock, detectionBlock, isObserveOnly);
         }
     }
 

@@ -175,7 +175,8 @@ class RecoveryGateTest {
                 RecoveryKind.WRITABILITY,
                 Optional.of(ClusterFilter.ALL),
                 "RecoverNonWriteableMaster",
-                Optional.empty());
+                Optional.empty(),
+                false);
         RecoveryRecord replaced = ended(record("db1", NOW.minusSeconds(60)), "db2");
         RecoveryGate.Answer answer = RecoveryGate.ask(
                 failure("db1"),

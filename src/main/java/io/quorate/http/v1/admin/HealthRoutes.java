@@ -79,7 +79,8 @@ public final class HealthRoutes {
                         .filter(seat -> !seat.isRaft())
                         .map(seat -> seat.group().status().members())
                         .orElse(List.of()),
-                node.stores().stream().map(HealthRoutes::store).toList());
+                node.stores().stream().map(HealthRoutes::store).toList(),
+                node.isObserveOnly());
         return node.trouble()
                 .map(why -> Answer.error("Application node is unhealthy: " + why, details))
                 .orElseGet(() -> Answer.ok("Application node is healthy", details));

@@ -427,7 +427,7 @@ class TakeoverTest {
     @Test
     void nothingElseBeginsWhileItRunsHoweverShortTheBlockPeriodIs() {
         handover.rules = RecoveryPolicy.DEFAULT.with(
-                new RecoveryPolicy.Scope(ClusterFilter.NONE, ClusterFilter.NONE, Duration.ZERO, Duration.ZERO));
+                new RecoveryPolicy.Scope(ClusterFilter.NONE, ClusterFilter.NONE, Duration.ZERO, Duration.ZERO, false));
         List<Boolean> blocks = new ArrayList<>();
         handover.meanwhile.put(
                 HookPoint.PRE_FAILOVER,

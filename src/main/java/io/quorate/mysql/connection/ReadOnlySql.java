@@ -1,0 +1,40 @@
+package io.quorate.mysql.connection;
+
+import io.quorate.mysql.sql.Failures;
+import java.sql.SQLException;
+import java.util.List;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+
+/** The statements that an observe-only node may send. Anything not listed here is refused. */
+final class ReadOnlySql {
+
+    /** Makes the server refuse writes that the text does not show, such as those of a stored function. */
+    static final String SESSION_SETUP = "SET SESSION TRANSACTION READ ONLY";
+
+    /** Executable comments are not matched: their content counts as SQL. */
+    private static final Pattern QUOTED_OR_COMMENT = Pattern.compile(
+            "'(?:[^'\\\\]++|\\\\.)*+'|\"(?:[^\"\\\\]++|\\\\.)*+\"|`[^`]*+`|/\\*(?!M?!).*?\\*/|(?:--\\s|#)[^\\n]*+",
+            Pattern.DOTALL);
+
+    private static final Pattern ALLOWED = Pattern.compile(
+            "[\\s(]*+(?:(?:SELECT|SHOW)\\b(?!.*\\b(?:OUTFILE|DUMPFILE)\\b).*"
+                    + "|WITH\\b(?!.*\\b(?:UPDATE|DELETE|OUTFILE|DUMPFILE)\\b).*"
+                    + "|SET\\s+(?:@\\w|SESSION\\s+(?:default_master_connection|lock_wait_timeout)\\b)"
+                    + "(?!.*\\b(?:GLOBAL|PERSIST)).*)?",
+            Pattern.DOTALL | Pattern.CASE_INSENSITIVE);
+
+    private ReadOnlySql() {}
+
+    static boolean allows(String sql) {
+        return Stream.of(QUOTED_OR_COMMENT.matcher(sql).replaceAll(" ").split(";", -1))
+                .allMatch(statement -> ALLOWED.matcher(statement).matches());
+    }
+
+    /** The error omits the statement, which may contain a password. */
+    static void require(List<String> statements) throws SQLException {
+        if (!statements.stream().allMatch(ReadOnlySql::allows)) {
+            throw Failures.notSent("the statement was not sent, because ObserveOnly allows only SELECT and SHOW");
+        }
+    }
+}

@@ -1,0 +1,115 @@
+package io.quorate.readiness;
+
+import io.quorate.analysis.Diagnosis;
+import io.quorate.analysis.DiagnosisCode;
+import io.quorate.analysis.EmergencyAction;
+import io.quorate.audit.Audit;
+import io.quorate.model.InstanceKey;
+import io.quorate.readmodel.ClusterView;
+import io.quorate.readmodel.ReadModel;
+import io.quorate.recovery.plan.RecoveryGate;
+import io.quorate.recovery.plan.gate.Check;
+import io.quorate.recovery.plan.gate.Gate;
+import io.quorate.recovery.plan.outlook.Outlook;
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Audits what an observe-only leader would have done. Each conclusion is recorded once for as long as the failure lasts. */
+public final class ObserverAudit {
+
+    /** Short, because the active program may recover a failure within seconds. */
+    public static final Duration EVERY = Duration.ofMillis(250);
+
+    private static final Logger LOG = LoggerFactory.getLogger(ObserverAudit.class);
+
+    private final ReadModel readModel;
+    private final LiveReadiness readiness;
+    private final Audit audit;
+    private final Map<InstanceKey, Set<String>> recorded = new HashMap<>();
+
+    public ObserverAudit(ReadModel readModel, LiveReadiness readiness, Audit audit) {
+        this.readModel = readModel;
+        this.readiness = readiness;
+        this.audit = audit;
+    }
+
+    public synchronized void record() {
+        Set<InstanceKey> failing = new HashSet<>();
+        if (readModel.leadership().isLeader()) {
+            for (ClusterView cluster : readModel.view().clusters()) {
+                cluster.diagnoses().stream()
+                        .filter(diagnosis -> diagnosis.code() != DiagnosisCode.NO_PROBLEM)
+                        .forEach(diagnosis -> {
+                            failing.add(diagnosis.key());
+                            recordReconnects(diagnosis);
+                        });
+                if (cluster.diagnoses().stream().anyMatch(ObserverAudit::isActionable)) {
+                    readiness.failures(cluster).stream()
+                            .filter(outlook -> isActionable(outlook.diagnosis()))
+                            .forEach(outlook -> recordRecovery(outlook, cluster));
+                }
+            }
+        }
+        recorded.keySet().retainAll(failing);
+    }
+
+    private static boolean isActionable(Diagnosis diagnosis) {
+        return diagnosis.actionability().recovery().isPresent();
+    }
+
+    private void recordReconnects(Diagnosis diagnosis) {
+        for (EmergencyAction action : diagnosis.emergencies()) {
+            if (action.kind() == EmergencyAction.Kind.RESTART_REPLICA_IO_THREADS && isNew(diagnosis, "reconnect")) {
+                write(
+                        "would-reconnect",
+                        diagnosis,
+                        "would restart the I/O thread of " + action.targets() + " if automatic recovery is enabled: "
+                                + action.why());
+            }
+        }
+    }
+
+    private void recordRecovery(Outlook outlook, ClusterView cluster) {
+        Diagnosis diagnosis = outlook.diagnosis();
+        List<Check> checks = outlook.checks().stream()
+                .filter(check -> !check.equals(RecoveryGate.OBSERVE_ONLY))
+                .toList();
+        // The observe-only check takes the place of the global switch.
+        Optional<Check> obstacle = readModel.state().recoveries().areDisabled()
+                ? Optional.of(Check.fail(Gate.GLOBAL_SWITCH, "recoveries are disabled", "", ""))
+                : Check.firstFailed(checks);
+        String recovery = "would recover " + cluster.alias()
+                + outlook.succession()
+                        .successor()
+                        .map(key -> " with the successor " + key)
+                        .orElse("");
+        if (obstacle.isPresent()) {
+            if (isNew(diagnosis, obstacle.get().gate().word())) {
+                write("would-not-recover", diagnosis, obstacle.get().seen());
+            }
+        } else if (checks.stream().noneMatch(check -> check.result() == Check.Result.UNKNOWN)
+                && isNew(diagnosis, recovery)) {
+            write("would-recover", diagnosis, recovery);
+            LiveReadiness.steps(outlook, cluster)
+                    .forEach(step ->
+                            LOG.info("Observe-only plan, {}: {} {}", step.key(), step.what(), step.statements()));
+        }
+    }
+
+    private boolean isNew(Diagnosis diagnosis, String conclusion) {
+        return recorded.computeIfAbsent(diagnosis.key(), key -> new HashSet<>()).add(conclusion);
+    }
+
+    private void write(String type, Diagnosis diagnosis, String text) {
+        String message = diagnosis.code().apiName() + " of " + diagnosis.key() + ": " + text;
+        LOG.warn("Observe-only: {}", message);
+        audit.record(type, Optional.of(diagnosis.key()), "", message);
+    }
+}

@@ -1,0 +1,20 @@
+package io.quorate.service;
+
+import io.quorate.api.v2.ProblemCode;
+import io.quorate.recovery.plan.RecoveryGate;
+import io.quorate.service.port.Ports;
+
+/** Refuses requests that an observe-only node must not carry out. */
+final class ObserveOnly {
+    private ObserveOnly() {}
+
+    static void refuseUnlessDryRun(Ports ports, Requester by) {
+        if (ports.readModel().node().isObserveOnly() && !by.isDryRun()) {
+            throw new Rejected(
+                    ProblemCode.REFUSED,
+                    "observe-only",
+                    "ObserveOnly is set: this node changes no server and publishes no key",
+                    "Use a dry run, or " + RecoveryGate.OBSERVE_ONLY.remedy() + ".");
+        }
+    }
+}
