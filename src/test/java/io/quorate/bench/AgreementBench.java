@@ -4,9 +4,7 @@ import io.quorate.app.WriteLoad;
 import io.quorate.cluster.ClusterNode;
 import io.quorate.cluster.MonitoredCluster;
 import io.quorate.cluster.NodeOptions;
-import io.quorate.sandbox.ReplicationLink;
 import io.quorate.sandbox.Sandbox;
-import io.quorate.sandbox.SandboxException;
 import io.quorate.sandbox.SandboxServer;
 import io.quorate.sandbox.SandboxTopology;
 import io.quorate.sandbox.ServerDistribution;
@@ -137,20 +135,10 @@ public final class AgreementBench {
         }
         cluster.awaitRecovery(failed, primary);
         failed.start();
-        Waiting.until("the old primary replicates", () -> rejoin(failed));
+        Waiting.until("the old primary replicates", () -> FailingCluster.rejoin(failed, primary));
         ClusterNode leader = cluster.group().leader();
         leader.get("/api/end-downtime/" + failed.key().host() + "/" + failed.port());
         leader.get("/api/ack-all-recoveries?comment=benchmark");
-    }
-
-    private boolean rejoin(SandboxServer server) {
-        try {
-            server.execute("SET GLOBAL read_only = ON");
-            server.replication().follow(primary, ReplicationLink.standard());
-            return true;
-        } catch (SandboxException disconnectedByFencing) {
-            return false;
-        }
     }
 
     private List<SandboxServer> replicas() {

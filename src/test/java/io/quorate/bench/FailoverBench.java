@@ -1,144 +1,156 @@
 package io.quorate.bench;
 
-import io.quorate.app.LocalNode;
-import io.quorate.app.WriteLoad;
-import io.quorate.model.RecoveryRecord;
-import io.quorate.readmodel.ReadModel;
 import io.quorate.sandbox.Sandbox;
 import io.quorate.sandbox.SandboxServer;
-import io.quorate.sandbox.SandboxTopology;
 import io.quorate.sandbox.ServerDistribution;
+import java.io.IOException;
+import java.nio.file.Path;
 import java.sql.SQLException;
+import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.concurrent.Callable;
+import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeoutException;
+import picocli.CommandLine;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
 
 /**
- * How long applications are without a primary: from the signal that ends (SIGKILL) or freezes (SIGSTOP) it to the first
- * successful INSERT on another server, and to the moment when that row is on all siblings. One primary under a light
- * load, three replicas, default settings.
- *
- * <p>Arguments: number of runs (10), version ({@code MYSQL_8_0}), signal ({@code KILL}, {@code STOP} or {@code BOTH}).
+ * Measures freshly started node processes: their first failover, later ones, a hung primary, and their write rate. Several
+ * installations take turns on the same servers, so that the machine's load affects all alike.
  */
-public final class FailoverBench {
+@Command(name = "failover", mixinStandardHelpOptions = true, showDefaultValues = true)
+public final class FailoverBench implements Callable<Integer> {
 
-    private static final int REPLICAS = 3;
+    @Parameters(index = "0", arity = "0..1", description = "Node starts per installation and node count.")
+    int rounds = 3;
+
+    @Parameters(index = "1", arity = "0..1", description = "One of ${COMPLETION-CANDIDATES}.")
+    ServerDistribution distribution = ServerDistribution.MYSQL_8_0;
+
+    @Option(names = "--against", description = "Folder of another installation to alternate with.")
+    List<Path> others = new ArrayList<>();
+
+    @Option(names = "--nodes", split = ",", description = "Node counts for the failovers; 0 for no failovers.")
+    int[] nodeCounts = {1, 3};
+
+    @Option(names = "--settle", description = "Seconds between discovery and the first measurement.")
+    int settleSeconds = 8;
+
+    @Option(names = "--warm", description = "Further SIGKILLs after the first.")
+    int warmRuns = 2;
+
+    @Option(names = "--hung", description = "Rounds that end with a SIGSTOP.")
+    int hungRounds = 1;
+
+    @Option(names = "--writes", description = "Seconds of begin-downtime on three new nodes; 0 for none.")
+    int writeSeconds = 10;
+
+    private final Map<String, List<Double>> figures = new TreeMap<>();
 
     private FailoverBench() {}
 
-    private enum Signal {
-        KILL,
-        STOP;
-
-        void sendTo(SandboxServer server) {
-            if (this == KILL) {
-                server.kill();
-            } else {
-                server.pause();
-            }
-        }
+    public static void main(String[] args) {
+        System.exit(new CommandLine(new FailoverBench()).execute(args));
     }
 
-    /** Milliseconds from the signal on; the steps are for reading where the time goes. */
-    private record Run(double writable, double following, String steps) {}
-
-    public static void main(String[] args) throws SQLException, TimeoutException {
-        int runs = args.length > 0 ? Integer.parseInt(args[0]) : 10;
-        ServerDistribution distribution =
-                args.length > 1 ? ServerDistribution.valueOf(args[1]) : ServerDistribution.MYSQL_8_0;
-        String signals = args.length > 2 ? args[2] : "BOTH";
-        Report.begin("Failover of " + distribution + ", 1+" + REPLICAS + ", default settings");
-        try (Sandbox sandbox = Sandbox.open(message -> {})) {
-            for (Signal signal : Signal.values()) {
-                if (signals.equals("BOTH") || signals.equals(signal.name())) {
-                    measure(sandbox, distribution, signal, runs);
+    @Override
+    public Integer call() throws IOException, SQLException, TimeoutException, InterruptedException, ExecutionException {
+        List<Path> homes = new ArrayList<>(others);
+        homes.add(0, Path.of(System.getProperty("quorate.home", ".")));
+        homes.replaceAll(home -> home.toAbsolutePath().normalize());
+        for (Path home : homes) {
+            createCdsArchive(home);
+        }
+        Report.begin("Freshly started nodes, " + distribution + ", 1+3, default settings");
+        try (Sandbox sandbox = Sandbox.open(message -> {});
+                FailingCluster cluster = new FailingCluster(sandbox, distribution)) {
+            for (int round = 0; round < rounds; round++) {
+                for (Path home : homes) {
+                    for (int count : nodeCounts) {
+                        measureFailovers(cluster, home, count, round < hungRounds);
+                    }
+                    measureWrites(cluster, home);
                 }
+                Collections.reverse(homes);
+            }
+        } finally {
+            Report.line("%nmedian (min to max); load average after: %s", Machine.load());
+            figures.forEach((name, values) -> Report.line(
+                    "%s: %s",
+                    name,
+                    new Series(values.stream().mapToDouble(Double::doubleValue).toArray()).summary("%.0f")));
+        }
+        return 0;
+    }
+
+    /** The launcher's first run does that. */
+    private static void createCdsArchive(Path home) throws IOException, InterruptedException {
+        if (new ProcessBuilder(home.resolve("bin/quorate").toString(), "--version")
+                        .inheritIO()
+                        .start()
+                        .waitFor()
+                != 0) {
+            throw new IOException("bin/quorate does not run in " + home);
+        }
+    }
+
+    private void measureFailovers(FailingCluster cluster, Path home, int count, boolean hangs)
+            throws IOException, SQLException, TimeoutException {
+        if (count == 0) {
+            return;
+        }
+        try (FreshNodes nodes = new FreshNodes(home, count, cluster.primary())) {
+            settle(nodes, cluster);
+            for (int run = 0; run <= warmRuns; run++) {
+                add(
+                        count + "-node SIGKILL " + (run == 0 ? "cold" : "warm"),
+                        home,
+                        cluster.fail(SandboxServer::kill, nodes));
+            }
+            if (hangs) {
+                add(count + "-node SIGSTOP", home, cluster.fail(SandboxServer::pause, nodes));
             }
         }
     }
 
-    private static void measure(Sandbox sandbox, ServerDistribution distribution, Signal signal, int runs)
-            throws SQLException, TimeoutException {
-        Report.line("SIG%s: milliseconds to the first write, and to the row on all siblings", signal);
-        List<Run> all = new ArrayList<>();
-        for (int i = 0; i <= runs; i++) {
-            Run run = run(sandbox, distribution, signal);
+    private void measureWrites(FailingCluster cluster, Path home)
+            throws IOException, TimeoutException, InterruptedException, ExecutionException {
+        if (writeSeconds == 0) {
+            return;
+        }
+        try (FreshNodes nodes = new FreshNodes(home, 3, cluster.primary())) {
+            settle(nodes, cluster);
+            double cpu = -nodes.cpuMillis();
+            double withJit = -nodes.cpuMillisWithJit();
+            double writes = DowntimeLoad.run(nodes.leader(), cluster.keys(), Duration.ofSeconds(writeSeconds));
+            cpu += nodes.cpuMillis();
+            withJit += nodes.cpuMillisWithJit();
             Report.line(
-                    "%-8s %7.0f %7.0f   %s",
-                    i == 0 ? "warm-up" : "run " + i, run.writable(), run.following(), run.steps());
-            if (i > 0) {
-                all.add(run);
-            }
+                    "3-node begin-downtime: %.0f/s; CPU per write %.2f ms, and %.2f ms for the JIT  %s",
+                    writes / writeSeconds, cpu / writes, (withJit - cpu) / writes, home);
+            add("3-node begin-downtime per second", home, writes / writeSeconds);
         }
+    }
+
+    private void settle(FreshNodes nodes, FailingCluster cluster) throws TimeoutException {
+        nodes.awaitCluster(cluster.primary(), FailingCluster.REPLICAS);
+        Waiting.pause(Duration.ofSeconds(settleSeconds));
+    }
+
+    private void add(String name, Path home, FailingCluster.Failover run) {
         Report.line(
-                "median (min to max): writable %s ms, siblings follow %s ms, load average after: %s%n",
-                new Series(all.stream().mapToDouble(Run::writable).toArray()).summary("%.0f"),
-                new Series(all.stream().mapToDouble(Run::following).toArray()).summary("%.0f"),
-                Machine.load());
+                "%s at %s: writable %.0f ms, replicated %.0f ms, CPU %.0f ms  %s",
+                name, run.signalled(), run.writable(), run.replicated(), run.cpu(), home);
+        add(name + ", ms to writable", home, run.writable());
     }
 
-    private static Run run(Sandbox sandbox, ServerDistribution distribution, Signal signal)
-            throws SQLException, TimeoutException {
-        try (SandboxTopology servers =
-                sandbox.topology(distribution).replicas(REPLICAS).start()) {
-            SandboxServer primary = servers.primary();
-            primary.execute(
-                    "CREATE USER '" + FirstWriter.ACCOUNT + "'@'%' IDENTIFIED BY '" + FirstWriter.ACCOUNT + "'",
-                    "GRANT SELECT, INSERT ON app.* TO '" + FirstWriter.ACCOUNT + "'@'%'");
-            try (WriteLoad load = WriteLoad.on(primary);
-                    LocalNode node =
-                            LocalNode.watching(List.of(servers.replicas().get(0).key()))) {
-                Waiting.untilDiscovered(node.readModel(), REPLICAS);
-                servers.awaitCaughtUp(Waiting.LIMIT);
-                try (FirstWriter writer = new FirstWriter(servers.replicas())) {
-                    long before = load.acknowledged();
-                    Waiting.until("the load runs", () -> load.acknowledged() > before + 100);
-                    long wallClock = System.currentTimeMillis();
-                    long signalled = System.nanoTime();
-                    signal.sendTo(primary);
-                    FirstWriter.Success success = await(writer, node);
-                    Waiting.until("the recovery ends", () -> hasEnded(node.readModel()));
-                    return new Run(
-                            (success.writtenAt() - signalled) / 1e6,
-                            (success.everywhereAt() - signalled) / 1e6,
-                            marks(node.readModel(), wallClock));
-                }
-            }
-        }
-    }
-
-    private static FirstWriter.Success await(FirstWriter writer, LocalNode node) throws SQLException, TimeoutException {
-        try {
-            return writer.await(Waiting.LIMIT);
-        } catch (TimeoutException e) {
-            Report.line("The node says: %s", node.operator().diagnoses());
-            Report.line("Its steps: %s", node.readModel().state().recoveries().steps());
-            throw e;
-        }
-    }
-
-    private static boolean hasEnded(ReadModel readModel) {
-        return readModel.state().recoveries().recoveries().stream().noneMatch(RecoveryRecord::isRunning);
-    }
-
-    /** When the failure was registered, and when the recovery began and ended. */
-    private static String marks(ReadModel readModel, long signalled) {
-        StringBuilder text = new StringBuilder();
-        readModel
-                .state()
-                .recoveries()
-                .detections()
-                .forEach(d -> text.append(d.failure().analysis())
-                        .append(" +")
-                        .append(d.startedAt().toEpochMilli() - signalled)
-                        .append("  "));
-        for (RecoveryRecord recovery : readModel.state().recoveries().recoveries()) {
-            text.append("recovery +")
-                    .append(recovery.startedAt().toEpochMilli() - signalled)
-                    .append(recovery.ended()
-                            .map(end -> " to +" + (end.toEpochMilli() - signalled))
-                            .orElse(" (goes on)"));
-        }
-        return text.toString();
+    private void add(String name, Path home, double value) {
+        figures.computeIfAbsent(name + ", " + home, key -> new ArrayList<>()).add(value);
     }
 }

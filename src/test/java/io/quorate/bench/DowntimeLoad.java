@@ -1,0 +1,55 @@
+package io.quorate.bench;
+
+import io.quorate.cluster.ClusterNode;
+import io.quorate.cluster.PlainHttp;
+import io.quorate.model.InstanceKey;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.List;
+import java.util.concurrent.Callable;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.Future;
+import java.util.stream.IntStream;
+
+/** Sixteen clients that send {@code begin-downtime} for monitored servers, each one request at a time. */
+final class DowntimeLoad {
+
+    private static final int CLIENTS = 16;
+
+    private DowntimeLoad() {}
+
+    /** Returns the number of acknowledged requests; any other answer is a failure. */
+    static int run(ClusterNode node, List<InstanceKey> servers, Duration length)
+            throws InterruptedException, ExecutionException {
+        long end = System.nanoTime() + length.toNanos();
+        List<Callable<Integer>> clients = IntStream.range(0, CLIENTS)
+                .<Callable<Integer>>mapToObj(i -> () -> send(node, servers.get(i % servers.size()), end))
+                .toList();
+        ExecutorService threads = Executors.newFixedThreadPool(CLIENTS);
+        try {
+            int sum = 0;
+            for (Future<Integer> client : threads.invokeAll(clients)) {
+                sum += client.get();
+            }
+            return sum;
+        } finally {
+            threads.shutdown();
+        }
+    }
+
+    private static int send(ClusterNode node, InstanceKey server, long end) throws IOException {
+        String path = "/api/begin-downtime/" + server.host() + "/" + server.port() + "/bench/test/10m";
+        try (PlainHttp http = node.connect()) {
+            int count = 0;
+            for (; System.nanoTime() - end < 0; count++) {
+                PlainHttp.Answer answer = http.get(path);
+                if (!answer.isOk()) {
+                    throw new IOException("begin-downtime was answered with " + answer);
+                }
+            }
+            return count;
+        }
+    }
+}

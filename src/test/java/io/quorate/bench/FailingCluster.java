@@ -1,0 +1,106 @@
+package io.quorate.bench;
+
+import io.quorate.app.WriteLoad;
+import io.quorate.model.InstanceKey;
+import io.quorate.sandbox.ReplicationLink;
+import io.quorate.sandbox.Sandbox;
+import io.quorate.sandbox.SandboxException;
+import io.quorate.sandbox.SandboxServer;
+import io.quorate.sandbox.SandboxTopology;
+import io.quorate.sandbox.ServerDistribution;
+import java.sql.SQLException;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.List;
+import java.util.Random;
+import java.util.concurrent.TimeoutException;
+import java.util.function.Consumer;
+import java.util.stream.IntStream;
+
+/** A primary with three replicas that can fail repeatedly. It is idle when it fails, so the old primary can always rejoin. */
+final class FailingCluster implements AutoCloseable {
+
+    static final int REPLICAS = 3;
+
+    private final SandboxTopology servers;
+    private final Random phase = new Random(1);
+    private SandboxServer primary;
+
+    /** Milliseconds from the signal to the first write and to that row on all replicas, and the nodes' CPU time until then. */
+    record Failover(Instant signalled, double writable, double replicated, double cpu) {}
+
+    FailingCluster(Sandbox sandbox, ServerDistribution distribution) {
+        servers = sandbox.topology(distribution).replicas(REPLICAS).start();
+        primary = servers.primary();
+        primary.execute(
+                "CREATE DATABASE app",
+                "CREATE TABLE " + WriteLoad.TABLE + " (id BIGINT PRIMARY KEY)",
+                "CREATE USER " + FirstWriter.ACCOUNT + "@'%' IDENTIFIED BY '" + FirstWriter.ACCOUNT + "'",
+                "GRANT SELECT, INSERT ON app.* TO " + FirstWriter.ACCOUNT + "@'%'");
+    }
+
+    InstanceKey primary() {
+        return primary.key();
+    }
+
+    List<InstanceKey> keys() {
+        return servers.servers().stream().map(SandboxServer::key).toList();
+    }
+
+    /** Sends the signal to the primary, times the failover, and makes the old primary a replica. */
+    Failover fail(Consumer<SandboxServer> signal, FreshNodes nodes) throws SQLException, TimeoutException {
+        SandboxServer failed = primary;
+        List<SandboxServer> replicas = servers.servers().stream()
+                .filter(server -> !server.equals(failed))
+                .toList();
+        failed.execute("DELETE FROM " + WriteLoad.TABLE);
+        failed.execute(IntStream.range(0, 20)
+                .mapToObj(id -> "INSERT INTO " + WriteLoad.TABLE + " VALUES (" + id + ")")
+                .toArray(String[]::new));
+        replicas.forEach(replica -> SandboxTopology.awaitCaughtUp(replica, failed, Waiting.LIMIT));
+        Failover failover = time(signal, replicas, nodes);
+        nodes.awaitRecoveries();
+        failed.kill();
+        failed.start();
+        Waiting.until("the old primary replicates", () -> rejoin(failed, primary));
+        nodes.acknowledge(failed.key());
+        nodes.awaitCluster(primary.key(), REPLICAS);
+        return failover;
+    }
+
+    private Failover time(Consumer<SandboxServer> signal, List<SandboxServer> replicas, FreshNodes nodes)
+            throws SQLException, TimeoutException {
+        try (FirstWriter writer = new FirstWriter(replicas)) {
+            // The random part keeps the signal from being in step with the pings.
+            Waiting.pause(Duration.ofMillis(1000 + phase.nextInt(200)));
+            double cpu = nodes.cpuMillis();
+            Instant signalled = Instant.now();
+            long began = System.nanoTime();
+            signal.accept(primary);
+            FirstWriter.Success success = writer.await(Waiting.LIMIT);
+            primary = success.promoted();
+            return new Failover(
+                    signalled,
+                    (success.writtenAt() - began) / 1e6,
+                    (success.everywhereAt() - began) / 1e6,
+                    nodes.cpuMillis() - cpu);
+        }
+    }
+
+    /** Returns false if it has to be repeated. */
+    static boolean rejoin(SandboxServer server, SandboxServer source) {
+        try {
+            server.execute("SET GLOBAL read_only = ON");
+            server.replication().follow(source, ReplicationLink.standard());
+            SandboxTopology.awaitCaughtUp(server, source, Waiting.LIMIT);
+            return true;
+        } catch (SandboxException disconnectedByFencing) {
+            return false;
+        }
+    }
+
+    @Override
+    public void close() {
+        servers.close();
+    }
+}

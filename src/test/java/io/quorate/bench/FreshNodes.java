@@ -1,0 +1,124 @@
+package io.quorate.bench;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.ObjectMapper;
+import io.quorate.cluster.ClusterNode;
+import io.quorate.cluster.LoopbackNetwork;
+import io.quorate.cluster.NodeGroup;
+import io.quorate.cluster.NodeOptions;
+import io.quorate.cluster.PlainHttp;
+import io.quorate.model.InstanceKey;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.concurrent.TimeoutException;
+import java.util.function.BooleanSupplier;
+import java.util.stream.StreamSupport;
+
+/**
+ * New node processes with default settings, started by an installation's {@code bin/quorate}. Uses only API v1 calls that
+ * run no recovery code, so the nodes stay cold and older releases work too.
+ */
+final class FreshNodes implements AutoCloseable {
+
+    private static final ObjectMapper JSON = new ObjectMapper();
+
+    private final NodeGroup group;
+
+    /** A single node runs without Raft. */
+    FreshNodes(Path home, int count, InstanceKey seed) {
+        group = NodeGroup.of(
+                new LoopbackNetwork(count),
+                NodeOptions.script(home)
+                        .with("RaftEnabled", Boolean.toString(count > 1))
+                        .with("MySQLTopologyUser", "\"quorate\"")
+                        .with("MySQLTopologyPassword", "\"quorate\"")
+                        .with("MySQLHostnameResolveMethod", "\"none\"")
+                        .with("RecoverMasterClusterFilters", "[\"*\"]")
+                        .with("DiscoverySeeds", "[\"" + seed + "\"]"));
+        group.nodes().forEach(ClusterNode::start);
+    }
+
+    ClusterNode leader() {
+        return group.leader();
+    }
+
+    /** Waits until the leader sees a healthy cluster below this primary. */
+    void awaitCluster(InstanceKey primary, int replicas) throws TimeoutException {
+        ClusterNode leader = leader();
+        await("the leader sees all replicas of " + primary, () -> {
+            List<JsonNode> seen = list(leader, "/api/cluster/" + primary).stream()
+                    .filter(server -> server.path("IsLastCheckValid").asBoolean())
+                    .toList();
+            return seen.size() == replicas + 1
+                    && seen.stream()
+                                    .filter(server ->
+                                            server.path("Slave_IO_Running").asBoolean())
+                                    .count()
+                            == replicas;
+        });
+    }
+
+    void awaitRecoveries() throws TimeoutException {
+        ClusterNode leader = leader();
+        await(
+                "all recoveries have succeeded",
+                () -> list(leader, "/api/audit-recovery").stream()
+                        .allMatch(recovery -> recovery.path("IsSuccessful").asBoolean()));
+    }
+
+    /** Allows another failover once the old primary replicates. */
+    void acknowledge(InstanceKey oldPrimary) {
+        String server = oldPrimary.host() + "/" + oldPrimary.port();
+        List.of("discover/" + server, "end-downtime/" + server, "ack-all-recoveries?comment=benchmark")
+                .forEach(command -> leader().get("/api/" + command));
+    }
+
+    /** The CPU time of all nodes so far, without their JIT compilers. */
+    double cpuMillis() {
+        return group.nodes().stream()
+                .mapToDouble(node -> ProcessCost.of(node.process().pid()).cpuMillis())
+                .sum();
+    }
+
+    double cpuMillisWithJit() {
+        return group.nodes().stream()
+                .mapToLong(node ->
+                        node.process().info().totalCpuDuration().orElseThrow().toMillis())
+                .sum();
+    }
+
+    private static void await(String what, BooleanSupplier condition) throws TimeoutException {
+        Waiting.until(what, () -> {
+            Waiting.pause(Duration.ofMillis(200));
+            return condition.getAsBoolean();
+        });
+    }
+
+    private static List<JsonNode> list(ClusterNode node, String path) {
+        try {
+            JsonNode answer =
+                    JSON.readTree(node.get(path).map(PlainHttp.Answer::body).orElse("[{}]"));
+            return StreamSupport.stream(answer.spliterator(), false).toList();
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+    }
+
+    /** Keeps the nodes' logs in the folder that the system property {@code quorate.bench.logs} names, if any. */
+    @Override
+    public void close() throws IOException {
+        try (group) {
+            String folder = System.getProperty("quorate.bench.logs");
+            if (folder != null) {
+                for (ClusterNode node : group.nodes()) {
+                    node.terminate();
+                    Files.writeString(Path.of(folder, node.process().pid() + ".log"), node.said());
+                }
+            }
+        }
+    }
+}
