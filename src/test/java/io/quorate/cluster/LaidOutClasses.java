@@ -1,5 +1,6 @@
 package io.quorate.cluster;
 
+import io.quorate.app.node.RehearsalSchedule;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.lang.ProcessBuilder.Redirect;
@@ -28,7 +29,8 @@ public final class LaidOutClasses {
 
     /** Options for a JVM that is to run {@code io.quorate.app.Main}; the same JDK as that of the tests. */
     public static List<String> options() {
-        return OPTIONS;
+        return Stream.concat(Stream.of("-D" + RehearsalSchedule.PROPERTY + "=false"), OPTIONS.stream())
+                .toList();
     }
 
     /** Nodes find it from any folder. */

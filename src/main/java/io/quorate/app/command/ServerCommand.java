@@ -1,6 +1,7 @@
 package io.quorate.app.command;
 
 import io.quorate.app.node.Node;
+import io.quorate.app.node.RehearsalSchedule;
 import io.quorate.app.process.NodeMode;
 import io.quorate.app.process.Signals;
 import io.quorate.config.Configuration;
@@ -41,6 +42,7 @@ public final class ServerCommand implements Callable<Integer> {
         Node node = Node.start(new LiveConfiguration(configuration.get(), configFiles::read), NodeMode.ALL);
         NodeProcess process = NodeProcess.of(node, () -> {});
         Signals.on("HUP", node::reload);
+        RehearsalSchedule.start(node);
         return process.awaitExit(spec.commandLine().getErr());
     }
 }

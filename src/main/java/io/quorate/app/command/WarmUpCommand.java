@@ -1,5 +1,6 @@
 package io.quorate.app.command;
 
+import io.quorate.app.node.FailoverRehearsal;
 import io.quorate.app.node.Node;
 import io.quorate.app.process.TemporaryFolder;
 import io.quorate.config.Configuration;
@@ -20,12 +21,13 @@ import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.TimeoutException;
 import java.util.concurrent.locks.LockSupport;
 import picocli.CommandLine.Command;
 
 /**
  * Starts a node on an empty database and free ports, the only one of its group, asks it what a first user would, and ends.
- * {@code bin/quorate} runs it once after a build, to have the JVM note which classes a start needs.
+ * {@code bin/quorate} runs it once after a build, to have the JVM note which classes a start and a failover need.
  */
 @Command(name = "warm-up", hidden = true, description = "Starts a throw-away node once; used by bin/quorate.")
 public final class WarmUpCommand implements Callable<Integer> {
@@ -48,6 +50,11 @@ public final class WarmUpCommand implements Callable<Integer> {
             for (String path : List.of("/api/health", "/api/clusters-info", "/")) {
                 get(client, address, path);
             }
+        }
+        try {
+            FailoverRehearsal.run(1, () -> false);
+        } catch (TimeoutException busyMachine) {
+            // The archive is useful without the recovery classes.
         }
         return 0;
     }

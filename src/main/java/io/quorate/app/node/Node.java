@@ -26,6 +26,7 @@ import java.util.concurrent.CompletionException;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import java.util.function.Consumer;
 
 /**
  * One running node: everything from its log to its HTTP port. Starts in order (log, read model, probing, supervision,
@@ -90,6 +91,11 @@ public final class Node implements AutoCloseable {
     /** What it sees, once it has started; fails as {@link #awaitAddress()} does. */
     public ReadModel readModel() {
         return await(promises.readModel());
+    }
+
+    /** Runs the action once the log is open and probing has started; never if the start fails. */
+    void whenStarted(Consumer<ReadModel> action) {
+        var unused = promises.readModel().thenAccept(action);
     }
 
     /** Its group, once it has started; empty for a node that is alone, and before. */

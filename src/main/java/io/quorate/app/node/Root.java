@@ -29,6 +29,7 @@ import io.quorate.log.Leadership;
 import io.quorate.log.ReplicatedLog;
 import io.quorate.metrics.Samples;
 import io.quorate.model.InstanceKey;
+import io.quorate.mysql.resolve.Addresses;
 import io.quorate.readmodel.ClusterNaming;
 import io.quorate.readmodel.LiveReadModel;
 import io.quorate.readmodel.ProbeSamples;
@@ -204,7 +205,7 @@ final class Root {
 
     private Ports watching(LiveReadModel readModel) {
         List<ActorRef<Void>> logActors = context.getChildren();
-        Watch watch = new Watch(context, live, keeper, readModel, samples, metrics, work, clock);
+        Watch watch = new Watch(context, live, keeper, readModel, samples, metrics, work, new Addresses(), clock);
         Ports ports = watch.start();
         // Without one of these actors the node would answer requests but never fail a primary over.
         context.getChildren().stream()

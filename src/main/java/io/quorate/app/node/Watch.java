@@ -26,6 +26,7 @@ import io.quorate.model.ProbeFailure;
 import io.quorate.mysql.Accounts;
 import io.quorate.mysql.Settings;
 import io.quorate.mysql.jdbc.JdbcServerGateways;
+import io.quorate.mysql.resolve.NameService;
 import io.quorate.operations.plan.OperationPolicy;
 import io.quorate.operations.plan.ReplicaRanking;
 import io.quorate.operations.query.LiveServerQueries;
@@ -125,6 +126,7 @@ final class Watch {
             ProbeSamples samples,
             Samples metrics,
             WorkInProgress work,
+            NameService names,
             InstantSource clock) {
         this.context = context;
         this.live = live;
@@ -148,6 +150,7 @@ final class Watch {
                         policies,
                         readModel),
                 () -> log.state().notes().unresolved(),
+                names,
                 clock);
         Supplier<Settings> mysql = live.part(ToMysql::settings);
         live.onChange(() -> gateways.configure(mysql.get()));

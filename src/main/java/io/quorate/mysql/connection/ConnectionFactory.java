@@ -39,6 +39,7 @@ public final class ConnectionFactory {
             Map.entry("elideSetAutoCommits", "true"),
             Map.entry("dontTrackOpenResources", "true"),
             Map.entry("maintainTimeStats", "false"),
+            Map.entry("openTelemetry", "DISABLED"),
             Map.entry("connectionTimeZone", "UTC"),
             Map.entry("forceConnectionTimeZoneToSession", "false"),
             Map.entry("characterEncoding", "UTF-8"),
@@ -237,8 +238,9 @@ public final class ConnectionFactory {
                 trust,
                 settings.bindAddress());
         Logins.Target target = new Logins.Target(key, Set.copyOf(attempt.addresses()), attempt.account(), encrypted);
-        ServerConnection line =
-                logins.open(target, wire, () -> logIn(attempt, wire, encrypted), timeout, attempt.pending());
+        ServerConnection line = names instanceof InMemoryNetwork
+                ? logIn(attempt, wire, encrypted)
+                : logins.open(target, wire, () -> logIn(attempt, wire, encrypted), timeout, attempt.pending());
         line.limitReads(attempt.readLimit());
         return line;
     }
@@ -246,8 +248,8 @@ public final class ConnectionFactory {
     private ServerConnection logIn(Attempt attempt, SocketTransport wire, boolean encrypted) throws SQLException {
         InstanceKey key = attempt.key();
         try {
-            Connection connection =
-                    TransportSocketFactory.connect(driver, URL, properties(attempt.account(), encrypted), wire);
+            Connection connection = TransportSocketFactory.connect(
+                    driver, URL, properties(attempt.account(), encrypted), sockets(key, wire));
             tlsBackoff.succeeded(key);
             return new ServerConnection(
                     connection,
@@ -261,6 +263,11 @@ public final class ConnectionFactory {
             Failures.tlsRejection(failure).ifPresent(reason -> tlsBackoff.failed(key, reason));
             throw failure;
         }
+    }
+
+    private TransportSocketFactory.Sockets sockets(InstanceKey key, SocketTransport wire) {
+        return new TransportSocketFactory.Sockets(
+                names instanceof InMemoryNetwork network ? () -> network.connect(key) : wire::connect, wire::encrypt);
     }
 
     /** Files of ours that cannot be used must not look like a server that cannot be reached. */

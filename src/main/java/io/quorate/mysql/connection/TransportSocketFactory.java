@@ -7,6 +7,7 @@ import com.mysql.cj.protocol.SocketConnection;
 import com.mysql.cj.protocol.SocketFactory;
 import java.io.Closeable;
 import java.io.IOException;
+import java.net.Socket;
 import java.sql.Connection;
 import java.sql.Driver;
 import java.sql.SQLException;
@@ -22,18 +23,24 @@ import org.jspecify.annotations.Nullable;
  */
 public final class TransportSocketFactory implements SocketFactory {
 
-    private static final ThreadLocal<@Nullable SocketTransport> HANDED_OVER = new ThreadLocal<>();
+    private static final ThreadLocal<@Nullable Sockets> HANDED_OVER = new ThreadLocal<>();
 
-    private @Nullable SocketTransport wire;
+    private @Nullable Sockets sockets;
+
+    interface Opener {
+        Socket open() throws IOException;
+    }
+
+    /** How the driver gets its connection, and then the TLS layer over it. */
+    record Sockets(Opener plain, Opener encrypted) {}
 
     /** For the driver. */
     public TransportSocketFactory() {}
 
-    /** Has the driver connect over the wire. */
-    static Connection connect(Driver driver, String url, Properties properties, SocketTransport wire)
-            throws SQLException {
+    /** Has the driver connect over these sockets. */
+    static Connection connect(Driver driver, String url, Properties properties, Sockets sockets) throws SQLException {
         properties.setProperty("socketFactory", TransportSocketFactory.class.getName());
-        HANDED_OVER.set(wire);
+        HANDED_OVER.set(sockets);
         try {
             return driver.connect(url, properties);
         } finally {
@@ -45,15 +52,15 @@ public final class TransportSocketFactory implements SocketFactory {
     @SuppressWarnings({"unchecked", "TypeParameterUnusedInFormals"}) // the driver's signature; it expects a Socket
     public <T extends Closeable> T connect(String host, int port, PropertySet properties, int loginTimeout)
             throws IOException {
-        wire = HANDED_OVER.get();
-        return (T) handedOver().connect();
+        sockets = HANDED_OVER.get();
+        return (T) handedOver().plain().open();
     }
 
     @Override
     @SuppressWarnings({"unchecked", "TypeParameterUnusedInFormals"}) // as above
     public <T extends Closeable> T performTlsHandshake(SocketConnection connection, ServerSession session)
             throws IOException {
-        return (T) handedOver().encrypt();
+        return (T) handedOver().encrypted().open();
     }
 
     @Override
@@ -68,10 +75,10 @@ public final class TransportSocketFactory implements SocketFactory {
         return false;
     }
 
-    private SocketTransport handedOver() throws IOException {
-        if (wire == null) {
+    private Sockets handedOver() throws IOException {
+        if (sockets == null) {
             throw new IOException("No transport is set for this thread");
         }
-        return wire;
+        return sockets;
     }
 }

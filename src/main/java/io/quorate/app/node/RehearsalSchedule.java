@@ -1,0 +1,72 @@
+package io.quorate.app.node;
+
+import io.quorate.app.process.ErrorText;
+import io.quorate.model.RecoveryRecord;
+import io.quorate.statemachine.ClusterState;
+import java.time.Duration;
+import java.util.concurrent.CancellationException;
+import java.util.concurrent.TimeoutException;
+import java.util.concurrent.locks.LockSupport;
+import java.util.function.Supplier;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Runs the {@link FailoverRehearsal} once the node knows a server. A real recovery interrupts and postpones it. */
+public final class RehearsalSchedule implements Runnable {
+
+    /** The system property that disables the rehearsal when it is {@code false}. */
+    public static final String PROPERTY = "quorate.rehearsal";
+
+    private static final Logger LOG = LoggerFactory.getLogger(RehearsalSchedule.class);
+    private static final int FAILOVERS = 3;
+    private static final Duration PAUSE = Duration.ofMillis(500);
+
+    private final Supplier<ClusterState> state;
+
+    RehearsalSchedule(Supplier<ClusterState> state) {
+        this.state = state;
+    }
+
+    /** Returns at once. For a node that has the process to itself. */
+    public static void start(Node node) {
+        if (!"false".equals(System.getProperty(PROPERTY))) {
+            node.whenStarted(readModel -> {
+                Thread thread = new Thread(new RehearsalSchedule(readModel::state), "failover-rehearsal");
+                thread.setDaemon(true);
+                thread.start();
+            });
+        }
+    }
+
+    @Override
+    public void run() {
+        do {
+            LockSupport.parkNanos(PAUSE.toNanos());
+        } while (!attempt());
+    }
+
+    /** Returns false if the rehearsal has to wait. */
+    boolean attempt() {
+        if (state.get().fleet().known().isEmpty() || isRecovering()) {
+            return false;
+        }
+        long began = System.nanoTime();
+        try {
+            FailoverRehearsal.run(FAILOVERS, this::isRecovering);
+            LOG.info(
+                    "Recovery code warmed up in {} ms",
+                    Duration.ofNanos(System.nanoTime() - began).toMillis());
+        } catch (CancellationException yielded) {
+            return false;
+        } catch (TimeoutException | RuntimeException e) {
+            LOG.warn(
+                    "Failed to warm up the recovery code; the first failover may take a second longer: {}",
+                    ErrorText.of(e));
+        }
+        return true;
+    }
+
+    private boolean isRecovering() {
+        return state.get().recoveries().recoveries().stream().anyMatch(RecoveryRecord::isRunning);
+    }
+}

@@ -1,0 +1,65 @@
+package io.quorate.app.process;
+
+import ch.qos.logback.classic.Level;
+import ch.qos.logback.classic.Logger;
+import ch.qos.logback.classic.LoggerContext;
+import ch.qos.logback.classic.turbo.TurboFilter;
+import ch.qos.logback.core.spi.FilterReply;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.LoggerFactory;
+import org.slf4j.Marker;
+
+/**
+ * Drops the log events of one activity: those on threads that carry its name, and those with an argument that mentions it.
+ * The second rule covers callbacks on the JDK's shared timer threads.
+ */
+public final class LogMute extends TurboFilter implements AutoCloseable {
+
+    private final String threadPrefix;
+    private final Set<String> words = ConcurrentHashMap.newKeySet();
+
+    private LogMute(String name) {
+        threadPrefix = name;
+        words.add(name);
+    }
+
+    /** @param name must be unguessable, or a request that contains it could hide a log line */
+    public static LogMute install(String name) {
+        LogMute mute = new LogMute(name);
+        if (LoggerFactory.getILoggerFactory() instanceof LoggerContext loggers) {
+            loggers.addTurboFilter(mute);
+        }
+        return mute;
+    }
+
+    /** Also drops events that mention this identifier. */
+    public void add(String word) {
+        words.add(word);
+    }
+
+    @Override
+    public FilterReply decide(
+            Marker marker, Logger logger, Level level, String format, Object @Nullable [] arguments, Throwable thrown) {
+        boolean isMuted = Thread.currentThread().getName().startsWith(threadPrefix)
+                || (arguments != null && level.isGreaterOrEqual(logger.getEffectiveLevel()) && isMentioned(arguments));
+        return isMuted ? FilterReply.DENY : FilterReply.NEUTRAL;
+    }
+
+    private boolean isMentioned(Object[] arguments) {
+        for (Object argument : arguments) {
+            if (words.stream().anyMatch(String.valueOf(argument)::contains)) {
+                return true;
+            }
+        }
+        return false;
+    }
+
+    @Override
+    public void close() {
+        if (LoggerFactory.getILoggerFactory() instanceof LoggerContext loggers) {
+            loggers.getTurboFilterList().remove(this);
+        }
+    }
+}

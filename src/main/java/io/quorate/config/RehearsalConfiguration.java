@@ -1,0 +1,24 @@
+package io.quorate.config;
+
+import io.quorate.settings.BackendKeys;
+import io.quorate.settings.RecoveryKeys;
+import io.quorate.settings.TopologyKeys;
+import java.util.List;
+
+/**
+ * The configuration of the failover rehearsal. It derives from the defaults and never from the node's files, so it has no
+ * hooks, credentials, audit files or key-value stores.
+ */
+public final class RehearsalConfiguration {
+
+    private RehearsalConfiguration() {}
+
+    public static Configuration create() {
+        Configuration given = Configuration.defaults()
+                .with(BackendKeys.BACKEND_DB, "sqlite")
+                .with(TopologyKeys.MYSQL_TOPOLOGY_USER, "rehearsal")
+                .with(RecoveryKeys.RECOVER_MASTER_CLUSTER_FILTERS, List.of("*"))
+                .with(RecoveryKeys.FAILURE_AGREEMENT, "quorum");
+        return Normalization.normalize(given, new Findings(List.of()));
+    }
+}

@@ -1,0 +1,31 @@
+package io.quorate.mysql.connection;
+
+import io.quorate.model.InstanceKey;
+import io.quorate.mysql.resolve.NameService;
+import java.io.IOException;
+import java.net.InetAddress;
+import java.net.Socket;
+import java.time.Duration;
+import java.util.List;
+
+/** Replaces both DNS and TCP. No name has an address, so a gateway on this network cannot reach a real server. */
+public interface InMemoryNetwork extends NameService {
+
+    /** Returns a connected socket whose reads never block. */
+    Socket connect(InstanceKey server) throws IOException;
+
+    @Override
+    default String canonicalName(String host, Duration limit) {
+        return host;
+    }
+
+    @Override
+    default List<InetAddress> addresses(String host, Duration limit) {
+        return List.of();
+    }
+
+    @Override
+    default String preferredAddress(String host, Duration limit) {
+        return host;
+    }
+}
