@@ -23,14 +23,17 @@ public final class Envelope {
      * The same as ham4db wrote it; empty for what is no envelope.
      *
      * @param written as above
+     * @param keepsDetails whether orchestrator's field stays too
      */
-    public static Optional<String> withDetail(String written, int status) {
+    public static Optional<String> withDetail(String written, int status, boolean keepsDetails) {
         // Within the message the quotes would be escaped.
         int details = written.indexOf("\",\"Details\":");
-        return written.startsWith("{\"Code\":\"") && details > 0
-                ? Optional.of("{\"HttpStatus\":" + status + "," + written.substring(1, details) + "\",\"Detail\":"
-                        + written.substring(details + "\",\"Details\":".length()))
-                : Optional.empty();
+        if (!written.startsWith("{\"Code\":\"") || details < 0) {
+            return Optional.empty();
+        }
+        String before = written.substring(1, keepsDetails ? written.lastIndexOf('}') : details + 1);
+        return Optional.of("{\"HttpStatus\":" + status + "," + before + ",\"Detail\":"
+                + written.substring(details + "\",\"Details\":".length()));
     }
 
     private static Json.Body envelope(String code, String message, Json.Body details) {

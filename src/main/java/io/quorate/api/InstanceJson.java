@@ -12,6 +12,7 @@ import io.quorate.model.InstanceKey;
 import io.quorate.model.Member;
 import io.quorate.model.Observation;
 import io.quorate.model.Place;
+import io.quorate.model.ProbeFailure;
 import io.quorate.model.Problem;
 import io.quorate.model.ReplicationChannel;
 import io.quorate.model.SemiSync;
@@ -199,7 +200,14 @@ public final class InstanceJson {
     private void writeNeighbours(JsonGenerator json, Member member, Optional<Instance> instance) throws IOException {
         SortedSet<InstanceKey> replicas =
                 new TreeSet<>(instance.map(Instance::replicas).orElse(new TreeSet<>()));
-        topology.replicasOf(member.key()).forEach(replica -> replicas.add(replica.key()));
+        // A source lists a dead replica until it next writes to that connection.
+        replicas.removeIf(key -> topology.member(key)
+                .flatMap(replica -> replica.observation().failure())
+                .filter(failure -> failure.kind() == ProbeFailure.Kind.REFUSED)
+                .isPresent());
+        topology.replicasOf(member.key()).stream()
+                .filter(Member::isLastCheckValid)
+                .forEach(replica -> replicas.add(replica.key()));
         KeyJson.keys(json, "SlaveHosts", replicas);
         KeyJson.keys(json, "Replicas", replicas);
         json.writeStringField("ClusterName", topology.name());

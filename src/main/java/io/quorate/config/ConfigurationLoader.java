@@ -47,15 +47,22 @@ public final class ConfigurationLoader {
 
     /** Reads these files, each over the ones before; each of them must exist. */
     public LoadResult load(List<Path> files) {
+        return load(List.of(), files, List.of());
+    }
+
+    /** The same between overlays that were read before. */
+    LoadResult load(List<SourceFile> below, List<Path> files, List<SourceFile> above) {
         Findings findings = new Findings(files);
         ValueReader reader = new ValueReader(new Substitution(surroundings), findings);
         Merge merge = new Merge(reader, findings);
+        below.forEach(merge::add);
         boolean complete = true;
         for (Path file : files) {
             SourceFile source = JsonSource.read(file, resolved(file), findings);
             merge.add(source);
             complete &= source.isComplete();
         }
+        above.forEach(merge::add);
         Configuration given = merge.merged();
         warnOfUnsupported(given, findings);
         Configuration withCredentials = new CredentialsStep(surroundings, reader, findings).apply(given);
@@ -69,7 +76,7 @@ public final class ConfigurationLoader {
                 findings.hasErrors() ? Optional.empty() : Optional.of(configuration), findings.sorted(), files);
     }
 
-    private Path resolved(Path file) {
+    Path resolved(Path file) {
         return surroundings.workingDirectory().resolve(file);
     }
 

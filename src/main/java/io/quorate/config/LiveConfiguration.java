@@ -16,6 +16,7 @@ public final class LiveConfiguration {
     private final Supplier<LoadResult> files;
     private final List<Part<?>> parts = new ArrayList<>();
     private final List<Runnable> listeners = new ArrayList<>();
+    private final Overlays overlays;
     private volatile Configuration current;
 
     /**
@@ -25,6 +26,7 @@ public final class LiveConfiguration {
     public LiveConfiguration(Configuration atStart, Supplier<LoadResult> files) {
         this.current = atStart;
         this.files = files;
+        this.overlays = new Overlays(new ConfigurationLoader(Surroundings.ofProcess()), atStart);
     }
 
     /** One that was not read from files, and stays as it is. */
@@ -55,8 +57,20 @@ public final class LiveConfiguration {
     }
 
     /** Reads the files again, and takes over all that needs no restart, or nothing if anything is wrong with them. */
-    public synchronized Reconfiguration reload() {
-        Reconfiguration compared = Reconfiguration.of(current, files.get());
+    public Reconfiguration reload() {
+        return reload(Optional.empty());
+    }
+
+    /** @param overlay a further file to apply over the regular ones */
+    public synchronized Reconfiguration reload(Optional<String> overlay) {
+        LoadResult regular = files.get();
+        Optional<SourceFile> added;
+        try {
+            added = overlay.map(name -> overlays.read(name, regular.files()));
+        } catch (IllegalArgumentException e) {
+            return refused(e);
+        }
+        Reconfiguration compared = Reconfiguration.of(current, overlays.apply(regular, added));
         if (!(compared instanceof Reconfiguration.Accepted accepted)) {
             return compared;
         }
@@ -64,14 +78,19 @@ public final class LiveConfiguration {
         try {
             parts.forEach(part -> takeovers.add(part.prepare(accepted.next())));
         } catch (IllegalArgumentException e) {
-            return new Reconfiguration.Refused(List.of(
-                    new Finding(Severity.ERROR, Optional.empty(), Optional.empty(), String.valueOf(e.getMessage()))));
+            return refused(e);
         }
+        overlays.retain(regular, added);
         current = accepted.next();
         // Though no value has changed, a file may have that one names: with an account or with authorities.
         takeovers.forEach(Runnable::run);
         listeners.forEach(Runnable::run);
         return compared;
+    }
+
+    private static Reconfiguration refused(IllegalArgumentException e) {
+        return new Reconfiguration.Refused(List.of(
+                new Finding(Severity.ERROR, Optional.empty(), Optional.empty(), String.valueOf(e.getMessage()))));
     }
 
     private static final class Part<T> implements Supplier<T> {

@@ -6,6 +6,7 @@ import io.quorate.settings.Catalogue;
 import io.quorate.settings.Key;
 import io.quorate.settings.KeyType;
 import io.quorate.settings.Origin;
+import io.quorate.settings.ProcessKeys;
 import io.quorate.settings.Status;
 import io.quorate.text.Suggestion;
 import java.util.ArrayList;
@@ -32,6 +33,8 @@ final class Merge {
     private final Map<String, Object> values = new LinkedHashMap<>();
     private final Map<String, Place> places = new TreeMap<>();
 
+    private boolean isHam4db;
+
     Merge(ValueReader reader, Findings findings) {
         this.reader = reader;
         this.findings = findings;
@@ -39,7 +42,8 @@ final class Merge {
 
     /** What all files so far say together. */
     Configuration merged() {
-        return Configuration.defaults().withGiven(values, places);
+        Configuration defaults = Configuration.defaults();
+        return (isHam4db ? defaults.with(ProcessKeys.API_DIALECT, "ham4db") : defaults).withGiven(values, places);
     }
 
     /** A value with the name it was given under. */
@@ -104,6 +108,8 @@ final class Merge {
             return known;
         }
         Key<?> key = known.get();
+        isHam4db |= key.origin() == Origin.HAM4DB
+                || String.valueOf(entry.place().file().getFileName()).startsWith("ham4db");
         if (!key.name().equals(name) && !(key.status() instanceof Status.NoMeaning)) {
             findings.warning(place, key.name(), name + " is read as " + key.name() + "; use that spelling");
         }

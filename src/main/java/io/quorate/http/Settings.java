@@ -105,14 +105,19 @@ public record Settings(
      * @param encryption of TCP ({@code UseSSL})
      * @param changesByGet whether GET changes things, as old clients expect ({@code HTTPMutationsByGet})
      * @param allowedOrigins other sites whose pages may request changes ({@code HTTPAllowedOrigins})
+     * @param isHam4db whether envelopes also have the fields of ham4db ({@code APIDialect})
      */
     public record Transport(
-            Optional<Path> socket, Optional<Encryption> encryption, boolean changesByGet, List<String> allowedOrigins) {
+            Optional<Path> socket,
+            Optional<Encryption> encryption,
+            boolean changesByGet,
+            List<String> allowedOrigins,
+            boolean isHam4db) {
 
         public static final Transport PLAIN = new Transport(Optional.empty(), Optional.empty(), true);
 
         public Transport(Optional<Path> socket, Optional<Encryption> encryption, boolean changesByGet) {
-            this(socket, encryption, changesByGet, List.of());
+            this(socket, encryption, changesByGet, List.of(), false);
         }
 
         /** What holds of the listener: nothing on a socket. */

@@ -2,6 +2,7 @@ package io.quorate.service;
 
 import io.quorate.api.v2.ProblemCode;
 import io.quorate.model.InstanceKey;
+import io.quorate.operations.plan.Cause;
 import io.quorate.policy.ConfiguredPolicy;
 import io.quorate.publishing.Primaries;
 import io.quorate.publishing.PrimaryEntries;
@@ -91,9 +92,10 @@ public record Clusters(FleetLookup fleet, Changes changes, String keyPrefix, Con
         List<InstanceKey> writable = Primaries.writable(cluster);
         if (writable.size() != 1) {
             throw new Rejected(
-                    ProblemCode.REFUSED_BY_STATE,
-                    "Cluster " + cluster.name() + " has " + writable.size()
-                            + " writable masters, expected exactly one: " + writable);
+                            ProblemCode.REFUSED_BY_STATE,
+                            "Cluster " + cluster.name() + " has " + writable.size()
+                                    + " writable masters, expected exactly one: " + writable)
+                    .because(Cause.AMBIGUOUS_DOMAIN_PRIMARY.of(writable.size(), cluster.name()));
         }
         InstanceKey primary = writable.get(0);
         return changes.propose(by, new PutHostAttribute(Registrations.NO_HOST, domain, primary.toString(), fleet.now()))
@@ -103,9 +105,10 @@ public record Clusters(FleetLookup fleet, Changes changes, String keyPrefix, Con
     private static String domain(ClusterView cluster) {
         if (cluster.domain().isEmpty()) {
             throw new Rejected(
-                    ProblemCode.REFUSED,
-                    "Cluster " + cluster.name() + " has no known domain; set DetectClusterDomainQuery",
-                    "Set DetectClusterDomainQuery in the configuration.");
+                            ProblemCode.REFUSED,
+                            "Cluster " + cluster.name() + " has no known domain; set DetectClusterDomainQuery",
+                            "Set DetectClusterDomainQuery in the configuration.")
+                    .because(Cause.NO_CLUSTER_DOMAIN.of(cluster.name()));
         }
         return cluster.domain();
     }

@@ -5,6 +5,7 @@ import io.quorate.model.InstanceKey;
 import io.quorate.model.Member;
 import io.quorate.model.Observation;
 import io.quorate.model.ProbeFailure;
+import io.quorate.operations.plan.Cause;
 import io.quorate.readmodel.ClusterView;
 import io.quorate.service.port.DiscoveryCommands;
 import io.quorate.statemachine.ClusterState;
@@ -47,14 +48,21 @@ public record Discovery(FleetLookup fleet, Changes changes, DiscoveryCommands pr
     public CompletionStage<Observation> probe(InstanceKey key) {
         if (!key.isValid()) {
             throw new Rejected(
-                    ProblemCode.INVALID_PARAMETER,
-                    "Invalid instance: " + key + "; expected a host name and a port above 0");
+                            ProblemCode.INVALID_PARAMETER,
+                            "Invalid instance: " + key + "; expected a host name and a port above 0")
+                    .because(Cause.INVALID_KEY.of(key));
         }
         return prober.probe(key).handle((seen, thrown) -> {
             Optional<String> why =
                     thrown == null ? seen.failure().map(ProbeFailure::message) : Optional.of(Failures.sentence(thrown));
             if (why.isPresent()) {
-                throw new Rejected(ProblemCode.SERVER_UNREACHABLE, "Cannot read " + key + ": " + why.get());
+                throw new Rejected(ProblemCode.SERVER_UNREACHABLE, "Cannot read " + key + ": " + why.get())
+                        .because(
+                                thrown == null
+                                        ? Cause.ofNetwork(
+                                                key,
+                                                seen.failure().orElseThrow().kind())
+                                        : Failures.networkCauses(key, thrown));
             }
             return seen;
         });
@@ -72,7 +80,8 @@ public record Discovery(FleetLookup fleet, Changes changes, DiscoveryCommands pr
     public CompletionStage<ClusterState> forget(Requester by, InstanceKey key) {
         if (fleet.view().clusterOf(key).isEmpty()
                 && !fleet.state().fleet().known().contains(key)) {
-            throw new Rejected(ProblemCode.UNKNOWN_INSTANCE, "Cannot forget " + key + ": it is not known");
+            throw new Rejected(ProblemCode.UNKNOWN_INSTANCE, "Cannot forget " + key + ": it is not known")
+                    .because(Cause.NOTHING_TO_FORGET.of(key));
         }
         return changes.propose(
                 by, new FleetChange.Forget(List.of(key), fleet.now().plus(forgetFor)));

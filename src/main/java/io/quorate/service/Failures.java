@@ -4,7 +4,14 @@ import io.quorate.api.v2.ProblemCode;
 import io.quorate.log.ChangeRejected;
 import io.quorate.log.LogUnavailable;
 import io.quorate.log.OutcomeUnknown;
+import io.quorate.model.InstanceKey;
+import io.quorate.operations.plan.Cause;
+import java.net.ConnectException;
+import java.net.SocketTimeoutException;
+import java.net.UnknownHostException;
+import java.util.List;
 import java.util.concurrent.CompletionException;
+import java.util.concurrent.TimeoutException;
 
 /** What to tell a person about something that was thrown. */
 public final class Failures {
@@ -41,5 +48,21 @@ public final class Failures {
     public static String sentence(Throwable thrown) {
         String message = cause(thrown).getMessage();
         return message == null || message.isBlank() ? cause(thrown).getClass().getSimpleName() : message;
+    }
+
+    /** Classifies a failed attempt to reach a server. */
+    public static List<Cause.Detail> networkCauses(InstanceKey key, Throwable thrown) {
+        for (Throwable at = thrown; at != null; at = at.getCause()) {
+            if (at instanceof TimeoutException || at instanceof SocketTimeoutException) {
+                return List.of(Cause.TIMED_OUT.of(key));
+            }
+            if (at instanceof UnknownHostException) {
+                return List.of(Cause.UNKNOWN_HOST.of(key));
+            }
+            if (at instanceof ConnectException) {
+                return List.of(Cause.CONNECTION_REFUSED.of(key));
+            }
+        }
+        return List.of();
     }
 }

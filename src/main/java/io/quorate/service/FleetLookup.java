@@ -5,6 +5,7 @@ import io.quorate.model.InstanceKey;
 import io.quorate.model.Member;
 import io.quorate.model.RecoveryRecord;
 import io.quorate.model.Topology;
+import io.quorate.operations.plan.Cause;
 import io.quorate.operations.plan.Situation;
 import io.quorate.operations.plan.move.Compatibility;
 import io.quorate.readmodel.ClusterView;
@@ -76,7 +77,8 @@ public record FleetLookup(Ports ports, int defaultPort) {
     public CompletionStage<String> host(String name) {
         return ports.hostNames().resolve(name).exceptionally(failure -> {
             throw new Rejected(
-                    ProblemCode.UNRESOLVABLE_NAME, "Cannot resolve " + name + ": " + Failures.sentence(failure));
+                            ProblemCode.UNRESOLVABLE_NAME, "Cannot resolve " + name + ": " + Failures.sentence(failure))
+                    .because(Cause.UNKNOWN_HOST.of(name));
         });
     }
 
@@ -87,7 +89,8 @@ public record FleetLookup(Ports ports, int defaultPort) {
     public Found known(InstanceKey key) {
         return view().clusterOf(key)
                 .flatMap(cluster -> cluster.member(key).map(member -> new Found(cluster, member)))
-                .orElseThrow(() -> new Rejected(ProblemCode.UNKNOWN_INSTANCE, "no server " + key + " is known"));
+                .orElseThrow(() -> new Rejected(ProblemCode.UNKNOWN_INSTANCE, "no server " + key + " is known")
+                        .because(Cause.UNKNOWN_SERVER.of(key)));
     }
 
     /** @param hint a cluster name, an alias or one of the cluster's servers */
@@ -122,7 +125,8 @@ public record FleetLookup(Ports ports, int defaultPort) {
 
     static Rejected unknownCluster(String hint) {
         return new Rejected(
-                ProblemCode.UNKNOWN_CLUSTER,
-                "Unable to determine cluster name: no cluster, alias or known server is called '" + hint + "'");
+                        ProblemCode.UNKNOWN_CLUSTER,
+                        "Unable to determine cluster name: no cluster, alias or known server is called '" + hint + "'")
+                .because(Cause.UNKNOWN_CLUSTER.of(hint));
     }
 }

@@ -3,6 +3,7 @@ package io.quorate.service;
 import io.quorate.api.v2.ProblemCode;
 import io.quorate.model.InstanceKey;
 import io.quorate.model.PromotionRule;
+import io.quorate.operations.plan.Cause;
 import io.quorate.statemachine.Change;
 import io.quorate.statemachine.ClusterState;
 import io.quorate.statemachine.NoteChange;
@@ -26,9 +27,13 @@ public record InstanceMetadata(FleetLookup fleet, Changes changes) {
 
     public static Rejected unsupportedRule(String rule) {
         return new Rejected(
-                ProblemCode.INVALID_BODY,
-                "Invalid promotion rule: '" + rule
-                        + "' is not supported; expected prefer, neutral, prefer_not or must_not");
+                        ProblemCode.INVALID_BODY,
+                        "Invalid promotion rule: '" + rule
+                                + "' is not supported; expected prefer, neutral, prefer_not or must_not")
+                .because(
+                        rule.equals("must")
+                                ? Cause.UNSUPPORTED_PROMOTION_RULE.of(rule)
+                                : Cause.INVALID_PROMOTION_RULE.of(rule));
     }
 
     public CompletionStage<ClusterState> withdrawRule(Requester by, InstanceKey key) {

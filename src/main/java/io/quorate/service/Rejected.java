@@ -2,8 +2,10 @@ package io.quorate.service;
 
 import io.quorate.api.v2.Problem;
 import io.quorate.api.v2.ProblemCode;
+import io.quorate.operations.plan.Cause;
 import io.quorate.operations.plan.Checked;
 import io.quorate.operations.plan.Planned.Refusal;
+import java.util.List;
 import java.util.Optional;
 
 /** A refused request. It has no stack trace, because it is not an internal error. */
@@ -14,6 +16,7 @@ public final class Rejected extends RuntimeException {
     private final ProblemCode code;
     private final String word;
     private final String remedy;
+    private final transient List<Cause.Detail> causes;
 
     /** @param detail one sentence with the values seen */
     public Rejected(ProblemCode code, String detail) {
@@ -26,10 +29,27 @@ public final class Rejected extends RuntimeException {
 
     /** @param word a more specific problem type than the code */
     public Rejected(ProblemCode code, String word, String detail, String remedy) {
+        this(code, word, detail, remedy, List.of());
+    }
+
+    private Rejected(ProblemCode code, String word, String detail, String remedy, List<Cause.Detail> causes) {
         super(detail, null, false, false);
+        this.causes = causes;
         this.code = code;
         this.word = word;
         this.remedy = remedy;
+    }
+
+    Rejected because(Cause.Detail cause) {
+        return because(List.of(cause));
+    }
+
+    Rejected because(List<Cause.Detail> all) {
+        return new Rejected(code, word, String.valueOf(getMessage()), remedy, all);
+    }
+
+    public List<Cause.Detail> causes() {
+        return causes;
     }
 
     public Problem problem(Optional<String> requestId) {
@@ -53,7 +73,7 @@ public final class Rejected extends RuntimeException {
             default -> ProblemCode.REFUSED;
         };
         String remedy = refusal.remedy().isEmpty() ? code.remedy() : refusal.remedy();
-        return new Rejected(code, refusal.code().word(), refusal.reason(), remedy);
+        return new Rejected(code, refusal.code().word(), refusal.reason(), remedy, refusal.causes());
     }
 
     /** Returns the value, or throws the refusal. */

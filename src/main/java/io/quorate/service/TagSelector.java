@@ -1,6 +1,7 @@
 package io.quorate.service;
 
 import io.quorate.api.v2.ProblemCode;
+import io.quorate.operations.plan.Cause;
 import java.util.Map;
 
 /**
@@ -16,7 +17,8 @@ public record TagSelector(String name, String value, boolean hasValue, boolean i
         int equals = plain.indexOf('=');
         String name = (equals < 0 ? plain : plain.substring(0, equals)).strip();
         if (name.isEmpty()) {
-            throw new Rejected(ProblemCode.INVALID_PARAMETER, "No tag given: expected tag=name or tag=name=value");
+            throw new Rejected(ProblemCode.INVALID_PARAMETER, "No tag given: expected tag=name or tag=name=value")
+                    .because(Cause.EMPTY_TAG.of());
         }
         return new TagSelector(
                 name, equals < 0 ? "" : plain.substring(equals + 1).strip(), equals >= 0, negated);

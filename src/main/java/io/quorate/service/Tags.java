@@ -2,6 +2,7 @@ package io.quorate.service;
 
 import io.quorate.api.v2.ProblemCode;
 import io.quorate.model.InstanceKey;
+import io.quorate.operations.plan.Cause;
 import io.quorate.statemachine.ClusterState;
 import io.quorate.statemachine.NoteChange;
 import java.util.Collections;
@@ -38,7 +39,8 @@ public record Tags(FleetLookup fleet, Changes changes) {
     public CompletionStage<List<InstanceKey>> removeMatching(
             Requester by, TagSelector tag, Predicate<InstanceKey> scope) {
         if (tag.isNegated()) {
-            throw new Rejected(ProblemCode.INVALID_PARAMETER, "A negated tag cannot be removed: '" + tag + "'");
+            throw new Rejected(ProblemCode.INVALID_PARAMETER, "A negated tag cannot be removed: '" + tag + "'")
+                    .because(Cause.NEGATED_TAG.of());
         }
         List<InstanceKey> keys = matching(List.of(tag)).stream().filter(scope).toList();
         List<NoteChange.DeleteTag> deletions = keys.stream()

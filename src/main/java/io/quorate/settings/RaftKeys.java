@@ -55,7 +55,7 @@ public final class RaftKeys {
     public static final Key<String> DATA_CENTER = AREA.text("DataCenter")
             .from(Origin.QUORATE)
             .restart()
-            .says("Data center of this node, for display and for `quorate raft prefer`.");
+            .says("Data center of this node, for display, shared probing and `FenceIsolatedPrimary`.");
     public static final Key<Integer> RAFT_SNAPSHOT_ENTRIES = AREA.count("RaftSnapshotEntries", 10_000)
             .atLeast(10)
             .from(Origin.QUORATE)

@@ -84,17 +84,14 @@ public final class TopologyKeys {
                     + " round-trip time.");
     public static final Key<Integer> WRITE_PROBE_SECONDS = AREA.count("WriteProbeSeconds", 0)
             .from(Origin.QUORATE)
-            .restart()
             .says("Interval at which the leader tests commits by writing one row on each writable"
                     + " primary that has replicas; 0 = off.");
     public static final Key<Integer> WRITE_PROBE_TIMEOUT_SECONDS = AREA.count("WriteProbeTimeoutSeconds", 5)
             .between(1, 3600)
             .from(Origin.QUORATE)
-            .restart()
             .says("Commit timeout of the write probe. Set it above the longest backup lock.");
     public static final Key<String> WRITE_PROBE_TABLE = AREA.text("WriteProbeTable", "quorate.write_probe")
             .from(Origin.QUORATE)
-            .restart()
             .says("Table of the write probe, `schema.table`; created if missing. The account needs"
                     + " SELECT, INSERT and UPDATE on it, and CREATE unless it exists.");
     public static final Key<String> PROVIDER_TYPE = AREA.word("ProviderType", "mysql", "mysql", "postgresql")

@@ -30,7 +30,8 @@ public sealed interface ClusterChange extends Change {
             return present.isPresent()
                     ? Transition.refused(
                             state,
-                            name + " is known already, as " + present.get().id())
+                            name + " is already registered with cluster ID "
+                                    + present.get().id())
                     : Transition.done(state.with(book.plus(name, ClusterBook.Entry.met(id, alias, members))));
         }
     }
@@ -130,6 +131,6 @@ public sealed interface ClusterChange extends Change {
         return book.nameOf(id)
                 .map(name -> Transition.done(
                         state.with(book.plus(name, change.apply(book.named(name).orElseThrow())))))
-                .orElseGet(() -> Transition.refused(state, "no cluster has the id " + id + " any more"));
+                .orElseGet(() -> Transition.refused(state, "cluster ID " + id + " no longer exists"));
     }
 }

@@ -41,7 +41,7 @@ public sealed interface NoteChange extends Change {
             Maintenance present = notes.maintenances().get(key);
             if (present != null && present.isActiveAt(at)) {
                 return Transition.refused(
-                        state, key + " is in maintenance already, by " + present.owner() + ": " + present.reason());
+                        state, key + " is already in maintenance by " + present.owner() + ": " + present.reason());
             }
             long id = notes.nextMaintenanceId();
             Maintenance begun = new Maintenance(id, key, owner, reason, at, ends);
@@ -86,7 +86,7 @@ public sealed interface NoteChange extends Change {
                 Maintenance present = all.get(key);
                 if (present != null && present.isActiveAt(at)) {
                     return Transition.refused(
-                            state, key + " is in maintenance already, by " + present.owner() + ": " + present.reason());
+                            state, key + " is already in maintenance by " + present.owner() + ": " + present.reason());
                 }
                 all = Notes.plus(all, key, new Maintenance(id++, key, owner, reason, at, Optional.of(ends)));
             }
@@ -123,7 +123,7 @@ public sealed interface NoteChange extends Change {
             }
             return renewed == ids.size()
                     ? Transition.done(state.with(notes.withMaintenances(all, notes.nextMaintenanceId())))
-                    : Transition.refused(state, "a lock of this operation was ended, or has lapsed");
+                    : Transition.refused(state, "a lock of this operation was released or has expired");
         }
     }
 

@@ -16,7 +16,7 @@ public sealed interface OperationChange extends Change {
             OperationBook book = state.operations().withoutLapsed(at);
             return book.find(requestId)
                     .map(present -> Transition.refused(
-                            state, "request " + requestId + " was begun already, by " + present.node()))
+                            state, "request " + requestId + " was already started by " + present.node()))
                     .orElseGet(() -> Transition.done(
                             state.with(book.with(requestId, new Entry(what, digest, node, at, Optional.empty())))));
         }

@@ -34,7 +34,7 @@ public sealed interface RecoveryChange extends Change {
             if (active.isPresent()) {
                 return Transition.refused(
                         state,
-                        "the failure of " + failure.key() + " is registered already, as detection "
+                        "the failure of " + failure.key() + " is already registered as detection "
                                 + active.get().id());
             }
             long id = history.nextId();
@@ -112,7 +112,7 @@ public sealed interface RecoveryChange extends Change {
                     + blocker.failure().analysis() + ") "
                     + (blocker.isRunning()
                             ? "is running"
-                            : "ended and blocks another until " + blocker.activeUntil()
+                            : "ended and blocks further recoveries until " + blocker.activeUntil()
                                     + "; acknowledge it to allow a new one");
         }
     }
@@ -127,7 +127,7 @@ public sealed interface RecoveryChange extends Change {
             RecoveryHistory history = state.recoveries();
             Predicate<RecoveryRecord> own = r -> r.uid().equals(uid) && r.isRunning() && r.epoch() == epoch;
             if (history.recoveries().stream().noneMatch(own)) {
-                return Transition.refused(state, "no recovery with uid " + uid + " runs in epoch " + epoch);
+                return Transition.refused(state, "recovery " + uid + " is not running in epoch " + epoch);
             }
             RecoveryRecord recovery = history.recovery(uid).orElseThrow();
             return Transition.done(state.with(history.withRecoveries(own, r -> r.undertaking(undertaking))
@@ -155,7 +155,7 @@ public sealed interface RecoveryChange extends Change {
                     .map(running -> state.with(history.withStatuses(all -> all.published(running))))
                     .map(new KeyValueChange.WriteKeyValues(List.of(), puts, deletes)::applyTo)
                     .orElseGet(() -> Transition.refused(
-                            state, "no recovery with uid " + uid + " runs; its successor is not published"));
+                            state, "recovery " + uid + " is not running, so its successor was not published"));
         }
     }
 
@@ -189,7 +189,7 @@ public sealed interface RecoveryChange extends Change {
             RecoveryHistory history = state.recoveries();
             Optional<RecoveryRecord> recovery = history.recovery(uid);
             if (recovery.isEmpty() || !recovery.get().isRunning()) {
-                return Transition.refused(state, "no recovery with uid " + uid + " is running");
+                return Transition.refused(state, "recovery " + uid + " is not running");
             }
             InstanceKey failed = recovery.get().failure().key();
             return Transition.done(
@@ -213,7 +213,7 @@ public sealed interface RecoveryChange extends Change {
             RecoveryHistory history = state.recoveries();
             Predicate<RecoveryRecord> running = r -> r.uid().equals(uid) && r.isRunning();
             if (history.recoveries().stream().noneMatch(running)) {
-                return Transition.refused(state, "no recovery with uid " + uid + " is running");
+                return Transition.refused(state, "recovery " + uid + " is not running");
             }
             RecoveryRecord.Acknowledgement by = new RecoveryRecord.Acknowledgement("quorate", reason, at);
             return Transition.done(state.with(history.withRecoveries(
@@ -266,7 +266,8 @@ public sealed interface RecoveryChange extends Change {
             ClusterState state, String uid, Predicate<RecoveryRecord> which, UnaryOperator<RecoveryRecord> change) {
         RecoveryHistory history = state.recoveries();
         if (history.recoveries().stream().noneMatch(which)) {
-            return Transition.refused(state, "no recovery with uid " + uid + " that this could be said of");
+            return Transition.refused(
+                    state, "recovery " + uid + " does not exist, or its state does not allow this update");
         }
         return Transition.done(state.with(history.withRecoveries(which, change)));
     }

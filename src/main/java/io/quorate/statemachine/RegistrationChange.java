@@ -53,7 +53,7 @@ public sealed interface RegistrationChange extends Change {
         public Transition applyTo(ClusterState state) {
             Registrations present = state.registrations();
             if (present.accessTokens().containsKey(publicToken)) {
-                return Transition.refused(state, "the access token exists already; make another");
+                return Transition.refused(state, "the access token already exists; generate a new token");
             }
             AccessToken token = new AccessToken(owner, at, usableUntil, expiresAt, isReentrant, TreePSet.empty());
             return Transition.done(state.with(present.withAccessToken(publicToken, token)));
@@ -75,11 +75,12 @@ public sealed interface RegistrationChange extends Change {
             }
             boolean isUsed = !token.secretDigests().isEmpty();
             if (!token.isReentrant() && (isUsed || !at.isBefore(token.usableUntil()))) {
-                return Transition.refused(state, "the access token " + (isUsed ? "was used already" : "came too late"));
+                return Transition.refused(state, "the access token " + (isUsed ? "was already used" : "has expired"));
             }
             if (token.secretDigests().size() >= Registrations.MOST_SECRETS) {
                 return Transition.refused(
-                        state, "the access token was used " + Registrations.MOST_SECRETS + " times; make another");
+                        state,
+                        "the access token was used " + Registrations.MOST_SECRETS + " times; generate a new token");
             }
             return Transition.done(state.with(present.withAccessToken(publicToken, token.withSecret(secretDigest))));
         }

@@ -92,7 +92,9 @@ class KeyValueNodesIT {
         keys.write(first, "user2", "robin");
         assertThat(first.get("/hraftd/key/user1").map(Answer::body)).contains("{\"user1\":\"batman\"}");
 
-        aGroupOfThree(first);
+        assertThat(first.get("/key/user2").map(Answer::body)).contains("{\"user2\":\"robin\"}");
+
+aGroupOfThree(first);
         ClusterNode leader = withoutTheLeader(first);
         withoutAMember(leader);
     }
@@ -183,7 +185,7 @@ class KeyValueNodesIT {
                 .orElseThrow();
         assertThat(id).matches(".+:\\d+,.+:\\d+");
         ClusterNode asked = group.others(leader, removed).get(0);
-        Optional<Answer> answer = asked.ask("DELETE", "/hraftd/raft/remove", "", "{\"id\":\"" + id + "\"}");
+        Optional<Answer> answer = asked.ask("DELETE", "/raft/remove", "", "{\"id\":\"" + id + "\"}");
         assertThat(answer.map(Answer::body)).contains("{\"ok\":true,\"msg\":\"OK\"}");
         awaitVoters(leader, 2);
         removed.kill();

@@ -259,4 +259,12 @@ class ConfigurationLoaderTest {
             }
         }
     }
+
+    @Test
+    void aHam4dbKeySelectsItsDialectUnlessOneIsGiven() {
+        assertThat(List.of(
+                        "{}", "{\"AutoDiscover\": true}", "{\"AutoDiscover\": true, \"APIDialect\": \"orchestrator\"}"))
+                .map(text -> files.good(text).get(ProcessKeys.API_DIALECT))
+                .containsExactly("orchestrator", "ham4db", "orchestrator");
+    }
 }

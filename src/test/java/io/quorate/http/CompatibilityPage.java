@@ -30,6 +30,7 @@ final class CompatibilityPage {
             and [Command-line client](cli.md).
 
             - *same*: the same path, parameters, response and status, or the same options, output and exit code.
+              The text of [messages](api-v1.md#error-messages) differs, apart from the phrases that identify refusals.
             - *better*, *less*: available, with the stated difference.
             - *not yet*, *not offered*: returns 404 or an explanatory error.
 

@@ -24,7 +24,7 @@ class CrossSiteTest {
             "User-Agent: Mozilla/5.0 (X11) Gecko/20100101 Firefox/128.0|Accept-Language: en";
     private static final Settings SETTINGS = Settings.onLoopback(0)
             .with(new Settings.Transport(
-                    Optional.empty(), Optional.empty(), true, List.of("https://Portal.test:443/")));
+                    Optional.empty(), Optional.empty(), true, List.of("https://Portal.test:443/"), false));
 
     private static TestNode node;
     private static HttpServer server;

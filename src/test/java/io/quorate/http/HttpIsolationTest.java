@@ -21,7 +21,7 @@ class HttpIsolationTest {
         int threads = Math.min(64, Math.max(4, Runtime.getRuntime().availableProcessors()));
         Semaphore entered = new Semaphore(0);
         CompletableFuture<ConfigReloader.Outcome> release = new CompletableFuture<>();
-        ConfigReloader stuck = () -> {
+        ConfigReloader stuck = overlay -> {
             entered.release();
             return CompletableFuture.completedFuture(release.join());
         };

@@ -140,7 +140,7 @@ class NewChangesTest {
         TestNode.Seen second = send("PUT", "instances/db2:3306/maintenance", "{\"reason\":\"mine\",\"owner\":\"tom\"}");
         assertThat(second.status()).isEqualTo(409);
         assertThat(second.json().path("detail").asText())
-                .isEqualTo("db2:3306 is in maintenance already, by eva: a new disk");
+                .isEqualTo("db2:3306 is already in maintenance by eva: a new disk");
         assertThat(get("maintenances").json().at("/items/0/owner").asText()).isEqualTo("eva");
     }
 

@@ -241,6 +241,13 @@ public final class TestNode implements AutoCloseable {
                 return CompletableFuture.completedFuture(
                         Observation.unprobed(key).failed(why, NOW.minusMillis(5), NOW));
             }
+            ProbeFailure.Kind kind = Map.of(
+                            "slow1", ProbeFailure.Kind.TIMEOUT, "nameless1", ProbeFailure.Kind.UNKNOWN_HOST)
+                    .get(key.host());
+            if (kind != null) {
+                return CompletableFuture.completedFuture(
+                        Observation.unprobed(key).failed(new ProbeFailure(kind, "failed", false), NOW, NOW));
+            }
             watching.accept(key);
             return CompletableFuture.completedFuture(SampleServers.seen(SampleServers.primary(key.toString(), "")));
         }

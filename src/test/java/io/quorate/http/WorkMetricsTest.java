@@ -79,7 +79,7 @@ class WorkMetricsTest {
             value = {
                 "discovery-queue-metrics-raw/-1 | Invalid seconds: '-1' must not be negative",
                 "discovery-queue-metrics-raw/x | Invalid seconds: 'x' is not a whole number",
-                "discovery-queue-metrics-raw/OTHER/5 | Unknown queue: 'OTHER'; expected one of [DEFAULT, DEADINSTANCES]",
+                "discovery-queue-metrics-raw/OTHER/5 | Unable to generate discovery queue aggregated metrics for unknown queue: 'OTHER'; expected one of [DEFAULT, DEADINSTANCES]",
                 "backend-query-metrics-raw/x | Invalid seconds: 'x' is not a whole number",
                 "write-buffer-metrics-aggregated/x | Invalid seconds: 'x' is not a whole number",
                 "reload-cluster-alias | reload-cluster-alias is retired: aliases are never stale",

@@ -93,6 +93,8 @@ class CatalogueTest {
                         "JmxListenAddress=",
                         "JmxUser=",
                         "JmxPassword=",
+                        "APIDialect=orchestrator",
+                        "ReloadConfigDirectories=[]",
                         "JmxReadOnly=false",
                         "WriteProbeTable=quorate.write_probe",
                         "ObserveOnly=false",

@@ -36,7 +36,7 @@ class OperationBookTest {
     @Test
     void anIdBeginsOneOperation() {
         assertThat(begin("a", AT).isDone()).isTrue();
-        assertThat(begin("a", AT.plusSeconds(1))).isEqualTo(Outcome.refused("request a was begun already, by n1"));
+        assertThat(begin("a", AT.plusSeconds(1))).isEqualTo(Outcome.refused("request a was already started by n1"));
         assertThat(begin("b", AT).isDone()).isTrue();
     }
 

@@ -45,7 +45,7 @@ class PublishSuccessorTest {
         Transition late = publish("u1", "db2:3306").applyTo(state);
 
         assertThat(late.state()).isEqualTo(state);
-        assertThat(reason(late)).contains("no recovery with uid u1 runs");
+        assertThat(reason(late)).contains("recovery u1 is not running");
     }
 
     @Test

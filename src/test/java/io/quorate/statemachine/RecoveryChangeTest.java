@@ -69,7 +69,7 @@ class RecoveryChangeTest {
         recover("u1", DB1, "db1:3306", false, AT);
         resolve("u1", Optional.of(DB2));
         Outcome flapping = recover("u2", DB2, "db2:3306", false, AT.plusSeconds(10));
-        assertThat(reason(flapping)).contains("blocks another until 2026-03-01T11:00:00Z");
+        assertThat(reason(flapping)).contains("blocks further recoveries until 2026-03-01T11:00:00Z");
         assertThat(recover("u3", DB2, "db2:3306", false, AT.plus(HOUR)).isDone())
                 .isTrue();
     }
@@ -80,7 +80,7 @@ class RecoveryChangeTest {
         apply(new RecoveryChange.ResolveRecovery(
                 "u1", RecoveryRecord.Result.failed(List.of("vetoed")), AT.plusSeconds(2)));
         assertThat(reason(recover("u2", DB1, "db1:3306", false, AT.plusSeconds(31))))
-                .contains("blocks another until 2026-03-01T10:00:32Z");
+                .contains("blocks further recoveries until 2026-03-01T10:00:32Z");
         assertThat(recover("u3", DB1, "db1:3306", false, AT.plusSeconds(32)).isDone())
                 .isTrue();
     }
@@ -103,7 +103,7 @@ class RecoveryChangeTest {
                 false, Optional.empty(), "", "", BinlogCoordinates.NONE, List.of(DB2), List.of(), List.of("broken"));
         apply(new RecoveryChange.ResolveRecovery("u1", result, AT.plusSeconds(2)));
         assertThat(reason(recover("u2", DB1, "db1:3306", false, AT.plusSeconds(40))))
-                .contains("blocks another until 2026-03-01T11:00:00Z");
+                .contains("blocks further recoveries until 2026-03-01T11:00:00Z");
     }
 
     /** Its replicas have no source yet. */

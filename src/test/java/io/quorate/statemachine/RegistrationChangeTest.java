@@ -53,10 +53,10 @@ class RegistrationChangeTest {
     @Test
     void anAccessTokenGivesOneSecretInTime() {
         apply(generate("t", false));
-        assertThat(apply(generate("t", false))).isEqualTo("the access token exists already; make another");
+        assertThat(apply(generate("t", false))).isEqualTo("the access token already exists; generate a new token");
         assertThat(apply(new AcquireAccessToken("t", "d1", AT.plusSeconds(5)))).isEqualTo("done");
         assertThat(apply(new AcquireAccessToken("t", "d2", AT.plusSeconds(6))))
-                .isEqualTo("the access token was used already");
+                .isEqualTo("the access token was already used");
         Registrations.AccessToken token = of(state.registrations().accessTokens(), "t");
         assertThat(token.admits("d1", AT.plusSeconds(3599))).isTrue();
         assertThat(token.admits("d1", AT.plusSeconds(3600))).isFalse();
@@ -68,7 +68,7 @@ class RegistrationChangeTest {
         apply(generate("t", false));
         apply(generate("r", true));
         assertThat(apply(new AcquireAccessToken("t", "d", AT.plusSeconds(60))))
-                .isEqualTo("the access token came too late");
+                .isEqualTo("the access token has expired");
         assertThat(apply(new AcquireAccessToken("r", "d1", AT.plusSeconds(9999))))
                 .isEqualTo("done");
         assertThat(apply(new AcquireAccessToken("r", "d2", AT.plusSeconds(9999))))

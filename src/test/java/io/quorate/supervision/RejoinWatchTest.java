@@ -254,7 +254,7 @@ class RejoinWatchTest {
     @Test
     void whatIsInTheWayForAMomentIsWaitedFor() {
         answer = request -> new OperationReport.Refused(
-                request.operation(), Refusal.of(RefusalCode.LOCKED, "db1:3306 is in maintenance already, by ann"));
+                request.operation(), Refusal.of(RefusalCode.LOCKED, "db1:3306 is already in maintenance by ann"));
         look("db1");
         look("db1");
         assertThat(asked).hasSize(1);

@@ -25,18 +25,23 @@ record Reload(LiveConfiguration configuration, Audit audit, Executor blocking) i
     private static final Logger LOG = LoggerFactory.getLogger(Reload.class);
 
     @Override
-    public CompletionStage<Outcome> reload() {
-        return CompletableFuture.supplyAsync(this::now, blocking);
+    public CompletionStage<Outcome> reload(Optional<String> overlay) {
+        return CompletableFuture.supplyAsync(() -> now(overlay), blocking);
     }
 
     void onSignal() {
-        audit.record("reload-configuration", Optional.empty(), "", "SIGHUP: " + now().message());
+        audit.record(
+                "reload-configuration",
+                Optional.empty(),
+                "",
+                "SIGHUP: " + now(Optional.empty()).message());
     }
 
-    private Outcome now() {
-        Reconfiguration compared = configuration.reload();
+    private Outcome now(Optional<String> overlay) {
+        Reconfiguration compared = configuration.reload(overlay);
         if (compared instanceof Reconfiguration.Accepted accepted) {
-            accepted.findings().stream().filter(f -> !f.isError()).forEach(finding -> LOG.info("{}", finding));
+            accepted.findings().forEach(finding -> LOG.info("{}", finding));
+            overlay.ifPresent(file -> LOG.info("Applied the overlay {}", file));
             String message = sentence(accepted.effective(), accepted.needRestart());
             LOG.info("{}", message);
             return new Outcome(true, message);

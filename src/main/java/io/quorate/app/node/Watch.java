@@ -317,14 +317,7 @@ final class Watch {
                 "supervisors");
         supervisors = started;
         WriteProbeSchedule.start(
-                configuration,
-                context.getSystem(),
-                log,
-                readModel,
-                gateways,
-                started,
-                executor("quorate.operation-io"),
-                clock);
+                live, context.getSystem(), log, readModel, gateways, started, executor("quorate.operation-io"), clock);
         log.onApplied(state -> started.tell(Supervisors.StateApplied.INSTANCE));
         live.onChange(() -> started.tell(Supervisors.StateApplied.INSTANCE));
         started.tell(Supervisors.StateApplied.INSTANCE);

@@ -5,10 +5,12 @@ import akka.actor.typed.ActorSystem;
 import io.quorate.analysis.WriteTarget;
 import io.quorate.concurrent.PeriodicTask;
 import io.quorate.config.Configuration;
+import io.quorate.config.LiveConfiguration;
 import io.quorate.config.mapping.ToProbing;
 import io.quorate.log.ReplicatedLog;
 import io.quorate.model.InstanceKey;
 import io.quorate.model.RecoveryRecord;
+import io.quorate.mysql.WriteTable;
 import io.quorate.mysql.jdbc.JdbcServerGateways;
 import io.quorate.probing.WriteProbing;
 import io.quorate.readmodel.ClusterView;
@@ -18,8 +20,11 @@ import io.quorate.settings.TopologyKeys;
 import io.quorate.supervision.Supervisors;
 import java.time.Duration;
 import java.time.InstantSource;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.Executor;
+import java.util.function.Function;
+import java.util.function.Supplier;
 import java.util.stream.Collectors;
 
 /** Has it tried every few seconds whether primaries can write ({@code WriteProbeSeconds}), by the node that leads. */
@@ -28,18 +33,32 @@ final class WriteProbeSchedule {
     private final ReplicatedLog log;
     private final ReadModel readModel;
     private final InstantSource clock;
-    private final WriteProbing probing;
+    private final Function<Plan, WriteProbing> factory;
+    private Optional<Plan> plan = Optional.empty();
+    private Optional<WriteProbing> probing = Optional.empty();
+    private long seconds;
 
-    private WriteProbeSchedule(ReplicatedLog log, ReadModel readModel, InstantSource clock, WriteProbing probing) {
+    private record Plan(WriteTable table, int intervalSeconds, Duration timeout) {
+        static Optional<Plan> of(Configuration c) {
+            return ToProbing.writes(c)
+                    .map(table -> new Plan(
+                            table,
+                            c.get(TopologyKeys.WRITE_PROBE_SECONDS),
+                            c.duration(TopologyKeys.WRITE_PROBE_TIMEOUT_SECONDS)));
+        }
+    }
+
+    private WriteProbeSchedule(
+            ReplicatedLog log, ReadModel readModel, InstantSource clock, Function<Plan, WriteProbing> factory) {
         this.log = log;
         this.readModel = readModel;
         this.clock = clock;
-        this.probing = probing;
+        this.factory = factory;
     }
 
     /** @param blocking where writes run */
     static void start(
-            Configuration configuration,
+            LiveConfiguration live,
             ActorSystem<?> system,
             ReplicatedLog log,
             ReadModel readModel,
@@ -47,27 +66,31 @@ final class WriteProbeSchedule {
             ActorRef<Supervisors.Command> supervisors,
             Executor blocking,
             InstantSource clock) {
-        if (configuration.get(RecoveryKeys.OBSERVE_ONLY)) {
-            return;
-        }
-        ToProbing.writes(configuration).ifPresent(table -> {
-            Duration limit = configuration.duration(TopologyKeys.WRITE_PROBE_TIMEOUT_SECONDS);
-            WriteProbing probing = new WriteProbing(
-                    key -> gateways.forWriting(key, table, limit),
-                    trial -> supervisors.tell(new Supervisors.Written(trial)),
-                    blocking,
-                    clock);
-            WriteProbeSchedule trials = new WriteProbeSchedule(log, readModel, clock, probing);
-            PeriodicTask.each(
-                    configuration.duration(TopologyKeys.WRITE_PROBE_SECONDS),
-                    system,
-                    "Failed to run the write probes",
-                    trials::round);
-        });
+if (live.current().get(RecoveryKeys.OBSERVE_ONLY)) { return; }
+        WriteProbeSchedule schedule = new WriteProbeSchedule(
+                log,
+                readModel,
+                clock,
+                plan -> new WriteProbing(
+                        key -> gateways.forWriting(key, plan.table(), plan.timeout()),
+                        trial -> supervisors.tell(new Supervisors.Written(trial)),
+                        blocking,
+                        clock));
+        Supplier<Optional<Plan>> configured = live.part(Plan::of);
+        PeriodicTask.each(
+                Duration.ofSeconds(1), system, "Failed to run the write probes", () -> schedule.tick(configured.get()));
+
     }
 
-    private void round() {
-        probing.round(log.leadership().isLeader() ? targets() : Set.of());
+    private synchronized void tick(Optional<Plan> configured) {
+        if (!configured.equals(plan)) {
+            probing.ifPresent(previous -> previous.round(Set.of()));
+            probing = configured.map(factory);
+            plan = configured;
+        }
+        if (plan.isPresent() && ++seconds % plan.get().intervalSeconds() == 0) {
+            probing.orElseThrow().round(log.leadership().isLeader() ? targets() : Set.of());
+        }
     }
 
     /** Whoever is being replaced, or replaces somebody, is left alone. */

@@ -49,7 +49,8 @@ public final class ToHttp {
                         c.optionalText(ProcessKeys.LISTEN_SOCKET).map(Path::of),
                         encryption(c),
                         c.get(HttpSecurityKeys.HTTP_MUTATIONS_BY_GET),
-                        c.get(HttpSecurityKeys.HTTP_ALLOWED_ORIGINS)),
+                        c.get(HttpSecurityKeys.HTTP_ALLOWED_ORIGINS),
+                        c.get(ProcessKeys.API_DIALECT).equalsIgnoreCase("ham4db")),
                 identity(c),
                 new Settings.WebUi(
                         c.get(ProcessKeys.WEB_MESSAGE), c.get(ProcessKeys.REMOVE_TEXT_FROM_HOSTNAME_DISPLAY)));

@@ -58,6 +58,13 @@ public final class Hraftd {
         this.group = new HraftdMembership(system, ports);
     }
 
+    /** hraftd's README also gives {@code /key} and {@code /raft/} without the prefix. Other requests are unchanged. */
+    public static HttpRequest withPrefix(HttpRequest request) {
+        String path = request.getUri().getPathString();
+        boolean isBare = path.equals("/key") || path.startsWith("/key/") || path.startsWith("/raft/");
+        return isBare ? request.withUri(request.getUri().path(PREFIX + path.substring(1))) : request;
+    }
+
     static HttpResponse status(int status) {
         return EMPTY.withStatus(status);
     }

@@ -6,6 +6,7 @@ import io.quorate.api.Envelope;
 import io.quorate.http.Answer;
 import io.quorate.http.BadRequest;
 import io.quorate.http.CrossSite;
+import io.quorate.http.OrchestratorPhrases;
 import io.quorate.http.RequestIds;
 import io.quorate.log.ChangeRejected;
 import io.quorate.log.LogUnavailable;
@@ -65,8 +66,8 @@ public interface ErrorFormat {
             if (failure instanceof BadRequest bad) {
                 return Answer.error(bad.sentence(), bad.details());
             }
-            if (failure instanceof Rejected) {
-                return Answer.error(Failures.sentence(failure));
+            if (failure instanceof Rejected rejected) {
+                return Answer.error(OrchestratorPhrases.message(rejected.causes(), "", Failures.sentence(failure)));
             }
             if (failure instanceof ChangeRejected rejected) {
                 return Answer.withStatus(Failures.code(rejected).status(), Envelope.error(Failures.sentence(rejected)));

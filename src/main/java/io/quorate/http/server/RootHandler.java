@@ -88,7 +88,7 @@ public final class RootHandler {
     }
 
     public CompletionStage<HttpResponse> handle(HttpRequest request) {
-        return metrics.timed(request, this::respond);
+        return metrics.timed(ports.discovery().monitorsServers() ? request : Hraftd.withPrefix(request), this::respond);
     }
 
     private CompletionStage<HttpResponse> respond(HttpRequest request) {
@@ -132,7 +132,11 @@ public final class RootHandler {
         if (!isOwnStatus(path) && path.startsWith(settings.urlPrefix() + "/")) {
             List<String> elements = elements(path);
             if (!elements.isEmpty() && elements.get(0).equals("api")) {
-                return api.handle(request, elements.subList(1, elements.size()), caller);
+                CompletionStage<Answer> answer =
+                        api.handle(request, Ham4db.untyped(elements.subList(1, elements.size())), caller);
+                return settings.transport().isHam4db() && elements.indexOf("v2") != 1
+                        ? answer.thenApply(Ham4db::forBothClients)
+                        : answer;
             }
             if (Ham4db.isMeant(elements)) {
                 return api.handle(request, Ham4db.after(elements), caller).thenApply(Ham4db::answer);

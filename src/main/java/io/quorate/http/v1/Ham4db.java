@@ -24,16 +24,29 @@ public final class Ham4db {
 
     /** What stands behind {@code /api/} in the path that is the same here. */
     public static List<String> after(List<String> path) {
-        boolean isTyped = path.size() > 3 && path.get(2).equals(KIND);
-        return path.subList(isTyped ? 3 : 2, path.size());
+        return untyped(path.subList(2, path.size()));
+    }
+
+    /** Drops the database type from the elements after {@code /api/}. */
+    public static List<String> untyped(List<String> path) {
+        return path.size() > 1 && path.get(0).equals(KIND) ? path.subList(1, path.size()) : path;
     }
 
     public static Answer answer(Answer answer) {
+        return convert(answer, false);
+    }
+
+    /** For {@code /api/}, where Quorate's own clients read {@code Details}. */
+    public static Answer forBothClients(Answer answer) {
+        return convert(answer, true);
+    }
+
+    private static Answer convert(Answer answer, boolean keepsDetails) {
         if (!(answer.response().entity() instanceof HttpEntity.Strict strict)) {
             return answer;
         }
         String body = strict.getData().decodeString(StandardCharsets.UTF_8);
-        return Envelope.withDetail(body, answer.response().status().intValue())
+        return Envelope.withDetail(body, answer.response().status().intValue(), keepsDetails)
                 .map(changed -> answer.withBody(changed.getBytes(StandardCharsets.UTF_8)))
                 .orElse(answer);
     }

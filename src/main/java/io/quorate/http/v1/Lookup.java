@@ -7,6 +7,7 @@ import io.quorate.http.BadRequest;
 import io.quorate.model.InstanceKey;
 import io.quorate.readmodel.ClusterView;
 import io.quorate.readmodel.FleetView;
+import io.quorate.readmodel.Hints;
 import io.quorate.service.FleetLookup;
 import java.time.Instant;
 import java.util.Optional;
@@ -48,9 +49,17 @@ public record Lookup(FleetLookup fleet) {
     public CompletionStage<InstanceKey> named(String text, boolean completes) {
         InstanceKey given = InstanceKey.parse(text, fleet.defaultPort())
                 .filter(key -> key.port() <= 65_535)
-                .orElseThrow(() -> new BadRequest("Cannot parse instance: '" + text + "'; expected host or host:port"));
+                .orElseThrow(() -> new BadRequest("Cannot parse address: '" + text + "'; expected host or host:port"));
         requireName(given.host());
         return fleet.resolve(given, completes);
+    }
+
+    /** Completes a partial name without resolving it, so that a server can be forgotten under an outdated name. */
+    public InstanceKey unresolvedKey(ApiRequest request) {
+        InstanceKey given = literalKey(request, "host", "port");
+        InstanceKey key = fleet.state().fleet().known().contains(given) ? given : Hints.instance(view(), given);
+        request.isAbout(key);
+        return key;
     }
 
     /** The server as written; brackets around an IPv6 address are punctuation. */
@@ -59,10 +68,10 @@ public record Lookup(FleetLookup fleet) {
         String port = request.path(portName).strip();
         Optional<Long> number = request.asInteger(port).filter(n -> n >= 0 && n <= 65_535);
         if (number.isEmpty()) {
-            throw new BadRequest("Invalid port: '" + port + "' is not a number between 0 and 65535");
+            throw new BadRequest("Invalid port: " + port + " is not a number between 0 and 65535");
         }
         if (host.isEmpty()) {
-            throw new BadRequest("Empty host: expected host/port");
+            throw new BadRequest("Empty hostname: expected host/port");
         }
         requireName(host);
         InstanceKey key = new InstanceKey(host, number.get().intValue());
@@ -108,7 +117,7 @@ public record Lookup(FleetLookup fleet) {
         String alias = request.path("clusterAlias").strip();
         return view().clusterByAlias(alias)
                 .orElseThrow(() ->
-                        new BadRequest("Unable to determine cluster name: no cluster has the alias '" + alias + "'"));
+                        new BadRequest("No cluster found for alias " + alias + "; Unable to determine cluster name"));
     }
 
     /** Applies a use case to the server in the path, and answers with a message and the server's key. */

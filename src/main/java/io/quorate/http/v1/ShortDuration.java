@@ -16,7 +16,7 @@ public final class ShortDuration {
         Matcher matcher = FORM.matcher(text);
         if (!matcher.matches()) {
             throw new BadRequest(
-                    "Invalid duration: '" + text + "'; expected a number followed by one of s, m, h, d, w");
+                    "Cannot parse simple time: '" + text + "'; expected a number followed by one of s, m, h, d, w");
         }
         long number = Long.parseLong(matcher.group(1));
         return switch (matcher.group(2)) {

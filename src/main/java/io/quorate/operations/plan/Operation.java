@@ -47,6 +47,11 @@ public interface Operation {
         return Optional.empty();
     }
 
+    /** Whether an operator may run it on a server in maintenance. Such an operation changes no server's source. */
+    default boolean isAllowedInMaintenance() {
+        return false;
+    }
+
     /** What to do, or why nothing can be done. Pure: the same situation gives the same plan. */
     Planned plan(Situation situation);
 }

@@ -1,6 +1,8 @@
 package io.quorate.operations.plan;
 
+import java.util.List;
 import java.util.function.Function;
+import java.util.stream.Stream;
 
 /** What came of planning an operation. */
 public sealed interface Planned {
@@ -20,8 +22,25 @@ public sealed interface Planned {
      *
      * @param reason one sentence with the values seen
      * @param remedy what to do about it, one sentence; empty when there is nothing to say
+     * @param causes the failed preconditions, where callers tell them apart
      */
-    record Refusal(RefusalCode code, String reason, String remedy) implements Planned {
+    record Refusal(RefusalCode code, String reason, String remedy, List<Cause.Detail> causes) implements Planned {
+
+        public Refusal(RefusalCode code, String reason, String remedy) {
+            this(code, reason, remedy, List.of());
+        }
+
+        public Refusal because(Cause.Detail cause) {
+            return because(List.of(cause));
+        }
+
+        public Refusal because(List<Cause.Detail> more) {
+            return new Refusal(
+                    code,
+                    reason,
+                    remedy,
+                    Stream.concat(causes.stream(), more.stream()).toList());
+        }
 
         public static Refusal of(RefusalCode code, String reason) {
             return new Refusal(code, reason, "");

@@ -22,17 +22,20 @@ public record Replica(Instance instance, ReplicationChannel channel) {
                 .map(channel -> Checked.of(new Replica(instance, channel)))
                 .orElseGet(() -> Checked.refused(toGroupMember(instance)
                         .orElseGet(() -> Refusal.of(
-                                RefusalCode.NOT_A_REPLICA, instance.key() + " is not a replica: it has no source"))));
+                                        RefusalCode.NOT_A_REPLICA,
+                                        instance.key() + " is not a replica: it has no source")
+                                .because(Cause.NOT_A_REPLICA.of(instance.key())))));
     }
 
     /** What can be said against changing its source: a member of a group follows its primary, whatever its channels say. */
     public static Optional<Refusal> toGroupMember(Instance instance) {
         return instance.isGroupSecondary()
                 ? Optional.of(new Refusal(
-                        RefusalCode.GROUP_MEMBER,
-                        instance.key() + " is a secondary of a replication group and follows its primary",
-                        "use group_replication_set_as_primary to change the primary, or STOP"
-                                + " GROUP_REPLICATION to leave the group"))
+                                RefusalCode.GROUP_MEMBER,
+                                instance.key() + " is a secondary of a replication group and follows its primary",
+                                "use group_replication_set_as_primary to change the primary, or STOP"
+                                        + " GROUP_REPLICATION to leave the group")
+                        .because(Cause.GROUP_SECONDARY.of(instance.key())))
                 : Optional.empty();
     }
 

@@ -22,9 +22,17 @@ public record ReplicationCompatibility(boolean verifiesFilters, Duration reasona
 
     /** Why the first cannot replicate from the second, a sentence for each reason; empty when it can. */
     public List<String> reasonsAgainst(Instance replica, Instance source) {
-        List<String> reasons = new ArrayList<>();
+        return check(replica, source).stream().map(Reason::text).toList();
+    }
+
+    /** One incompatibility. */
+    public record Reason(Cause.Detail detail, String text) {}
+
+    public List<Reason> check(Instance replica, Instance source) {
+        List<Reason> reasons = new ArrayList<>();
         if (replica.key().equals(source.key())) {
-            reasons.add(replica.key() + " cannot replicate from itself");
+            reasons.add(
+                    new Reason(Cause.SAME_SERVER.of(replica.key()), replica.key() + " cannot replicate from itself"));
             return reasons;
         }
         addLogReasons(source, reasons);
@@ -38,14 +46,16 @@ public record ReplicationCompatibility(boolean verifiesFilters, Duration reasona
     }
 
     public boolean canReplicateFrom(Instance replica, Instance source) {
-        return reasonsAgainst(replica, source).isEmpty();
+        return check(replica, source).isEmpty();
     }
 
-    private static void addLogReasons(Instance source, List<String> reasons) {
+    private static void addLogReasons(Instance source, List<Reason> reasons) {
         if (!source.binaryLog().isEnabled()) {
-            reasons.add(source.key() + " has no binary log");
+            reasons.add(new Reason(Cause.NO_BINARY_LOG.of(source.key()), source.key() + " has no binary log"));
         } else if (source.isReplica() && !source.binaryLog().logsReplicaUpdates()) {
-            reasons.add(source.key() + " does not log replicated transactions (log_replica_updates is off)");
+            reasons.add(new Reason(
+                    Cause.NO_REPLICA_UPDATES.of(source.key()),
+                    source.key() + " does not log replicated transactions (log_replica_updates is off)"));
         }
     }
 
@@ -56,21 +66,30 @@ public record ReplicationCompatibility(boolean verifiesFilters, Duration reasona
                 && replica.version().isOlderLineThan(source.version());
     }
 
-    private void addVersionReasons(Instance replica, Instance source, List<String> reasons) {
+    private void addVersionReasons(Instance replica, Instance source, List<Reason> reasons) {
         if (replica.version().isMariaDb() != source.version().isMariaDb()) {
-            reasons.add(replica.key() + " is " + replica.version().flavor().displayName() + ", " + source.key() + " is "
-                    + source.version().flavor().displayName() + ": their GTIDs differ");
+            reasons.add(new Reason(
+                    Cause.GTID_INCOMPATIBLE.of(replica.key(), source.key()),
+                    replica.key() + " is " + replica.version().flavor().displayName() + ", " + source.key() + " is "
+                            + source.version().flavor().displayName() + ": their GTIDs differ"));
         } else if (!allowsOlderReplica && isOlder(replica, source)) {
-            reasons.add(replica.key() + " (" + replica.version().line() + ") is older than " + source.key() + " ("
-                    + source.version().line() + ")");
+            reasons.add(new Reason(
+                    Cause.OLDER_VERSION.of(
+                            replica.key(),
+                            replica.version().toString(),
+                            source.version().toString(),
+                            source.key()),
+                    replica.key() + " (" + replica.version().line() + ") is older than " + source.key() + " ("
+                            + source.version().line() + ")"));
         }
         // A MIXED replica logs row events as rows; only STATEMENT stops at them (error 1666).
         if (replica.binaryLog().canFeedReplicas()
                 && replica.binaryLog().formatRank() == 0
                 && source.binaryLog().formatRank() > 0) {
-            reasons.add(
+            reasons.add(new Reason(
+                    Cause.BINLOG_FORMAT.of(source.binaryLog().format(), source.key()),
                     replica.key() + " has binlog_format " + replica.binaryLog().format() + " and cannot apply "
-                            + source.binaryLog().format() + " events from " + source.key());
+                            + source.binaryLog().format() + " events from " + source.key()));
         }
     }
 
@@ -78,7 +97,7 @@ public record ReplicationCompatibility(boolean verifiesFilters, Duration reasona
      * A server that takes no transactions without ids cannot follow one that writes such, nor one that takes none with ids
      * one that writes those. What lies between the two takes both.
      */
-    private static void addGtidReasons(Instance replica, Instance source, List<String> reasons) {
+    private static void addGtidReasons(Instance replica, Instance source, List<Reason> reasons) {
         String own = replica.gtid().mode();
         String other = source.gtid().mode();
         boolean cannot = switch (own) {
@@ -87,27 +106,37 @@ public record ReplicationCompatibility(boolean verifiesFilters, Duration reasona
             default -> false;
         };
         if (cannot) {
-            reasons.add(replica.key() + " has gtid_mode " + own + " and cannot follow " + source.key() + ", which has "
-                    + other);
+            reasons.add(new Reason(
+                    Cause.GTID_INCOMPATIBLE.of(replica.key(), source.key()),
+                    replica.key() + " has gtid_mode " + own + " and cannot follow " + source.key() + ", which has "
+                            + other));
         }
     }
 
-    private static void addIdentityReasons(Instance replica, Instance source, List<String> reasons) {
+    private static void addIdentityReasons(Instance replica, Instance source, List<Reason> reasons) {
         if (replica.serverId() == source.serverId()) {
-            reasons.add(replica.key() + " and " + source.key() + " both have server_id " + replica.serverId());
+            reasons.add(new Reason(
+                    Cause.SAME_SERVER_ID.of(source.key(), replica.key()),
+                    replica.key() + " and " + source.key() + " both have server_id " + replica.serverId()));
         }
         if (!replica.serverUuid().isEmpty() && replica.serverUuid().equals(source.serverUuid())) {
-            reasons.add(replica.key() + " and " + source.key() + " both have server_uuid " + replica.serverUuid());
+            reasons.add(new Reason(
+                    Cause.SAME_SERVER_UUID.of(source.key(), replica.key()),
+                    replica.key() + " and " + source.key() + " both have server_uuid " + replica.serverUuid()));
         }
     }
 
-    private void addChannelReasons(Instance replica, Instance source, List<String> reasons) {
+    private void addChannelReasons(Instance replica, Instance source, List<Reason> reasons) {
         if (verifiesFilters && isFiltered(source) && !isFiltered(replica)) {
-            reasons.add(source.key() + " has replication filters and " + replica.key() + " has none");
+            reasons.add(new Reason(
+                    Cause.FILTERED_SOURCE.of(source.key()),
+                    source.key() + " has replication filters and " + replica.key() + " has none"));
         }
         Duration delay = source.configuredDelay();
         if (replica.configuredDelay().compareTo(delay) < 0 && delay.compareTo(reasonableDelay) > 0) {
-            reasons.add(source.key() + " has a configured delay of " + delay.toSeconds() + " s");
+            reasons.add(new Reason(
+                    Cause.DELAYED_SOURCE.of(source.key()),
+                    source.key() + " has a configured delay of " + delay.toSeconds() + " s"));
         }
     }
 

@@ -67,9 +67,12 @@ public record Situation(
                         f.message(),
                         "check the password and the privileges of MySQLTopologyUser on " + key))
                 .orElseGet(() -> Refusal.of(
-                        RefusalCode.UNREACHABLE,
-                        key + " is unreachable"
-                                + failure.map(f -> ": " + f.message()).orElse("")));
+                                RefusalCode.UNREACHABLE,
+                                key + " is unreachable"
+                                        + failure.map(f -> ": " + f.message()).orElse(""))
+                        .because(failure.map(f -> Cause.ofNetwork(key, f.kind()))
+                                .filter(found -> !found.isEmpty())
+                                .orElseGet(() -> List.of(Cause.LAST_PROBE_FAILED.of(key)))));
     }
 
     /** A server that was seen at some time, be it gone now. */
@@ -78,7 +81,10 @@ public record Situation(
                 .flatMap(Member::instance)
                 .map(Checked::of)
                 .orElseGet(() -> Checked.refused(new Refusal(
-                        RefusalCode.UNKNOWN_SERVER, key + " is not known", "discover it first, or check its name")));
+                                RefusalCode.UNKNOWN_SERVER,
+                                key + " is not known",
+                                "discover it first, or check its name")
+                        .because(Cause.UNKNOWN_SERVER.of(key))));
     }
 
     /** A replica that answers. */

@@ -9,9 +9,11 @@ import io.quorate.mysql.ServerGateway;
 import io.quorate.mysql.sql.ServerException;
 import io.quorate.operations.executor.Pause;
 import io.quorate.operations.executor.ServerConnections;
+import io.quorate.operations.plan.Cause;
 import io.quorate.operations.plan.Checked;
 import io.quorate.operations.plan.Correlate;
 import io.quorate.operations.plan.Equivalences;
+import io.quorate.operations.plan.Planned.Refusal;
 import io.quorate.operations.plan.RefusalCode;
 import io.quorate.operations.plan.Replica;
 import io.quorate.operations.plan.pseudogtid.LoggedEvent;
@@ -54,12 +56,14 @@ final class LiveLogQueries implements LogQueries {
 
     private <T> Checked<T> searched(InstanceKey key, Search<T> search) {
         if (with.view().clusterOf(key).isEmpty()) {
-            return Checked.refused(RefusalCode.UNKNOWN_SERVER, key + " is not known");
+            return Checked.refused(Refusal.of(RefusalCode.UNKNOWN_SERVER, key + " is not known")
+                    .because(Cause.UNKNOWN_SERVER.of(key)));
         }
         try (ServerConnections lines = new ServerConnections(with.gateways())) {
             return search.run(lines);
         } catch (ServerException e) {
-            return Checked.refused(RefusalCode.UNREACHABLE, String.valueOf(e.getMessage()));
+            return Checked.refused(Refusal.of(RefusalCode.UNREACHABLE, String.valueOf(e.getMessage()))
+                    .because(Cause.ofNetwork(key, e.failure().kind())));
         } catch (Unmatched e) {
             return Checked.refused(RefusalCode.NO_MARKERS, e.sentence());
         }
@@ -78,8 +82,10 @@ final class LiveLogQueries implements LogQueries {
     @Override
     public CompletionStage<Checked<Entry>> lastMarker(InstanceKey key) {
         if (!rule().markers().isConfigured()) {
-            return CompletableFuture.completedFuture(Checked.refused(
-                    RefusalCode.NO_MARKERS, "PseudoGTIDPattern is empty: Pseudo-GTID entries cannot be recognized"));
+            return CompletableFuture.completedFuture(Checked.refused(Refusal.of(
+                            RefusalCode.NO_MARKERS,
+                            "PseudoGTIDPattern is empty: Pseudo-GTID entries cannot be recognized")
+                    .because(Cause.NO_PSEUDO_GTID_PATTERN.of())));
         }
         return search(key, lines -> {
             ServerGateway line = lines.to(key);
@@ -91,7 +97,9 @@ final class LiveLogQueries implements LogQueries {
                     return Checked.of(entry(found.get()));
                 }
             }
-            return Checked.refused(RefusalCode.NO_MARKERS, "there is no Pseudo-GTID entry in the logs of " + key);
+            return Checked.refused(
+                    Refusal.of(RefusalCode.NO_MARKERS, "there is no Pseudo-GTID entry in the logs of " + key)
+                            .because(Cause.NO_PSEUDO_GTID_ENTRY.of()));
         });
     }
 

@@ -14,6 +14,7 @@ import io.quorate.mysql.binlog.TransactionScripts;
 import io.quorate.mysql.jdbc.Statements;
 import io.quorate.mysql.sql.ServerException;
 import io.quorate.operations.executor.ServerConnections;
+import io.quorate.operations.plan.Cause;
 import io.quorate.operations.plan.Checked;
 import io.quorate.operations.plan.Planned.Refusal;
 import io.quorate.operations.plan.RefusalCode;
@@ -148,7 +149,8 @@ public final class LiveServerQueries implements ServerQueries {
     }
 
     private static Refusal unknown(InstanceKey key) {
-        return new Refusal(RefusalCode.UNKNOWN_SERVER, key + " is not known", "discover it first, or check its name");
+        return new Refusal(RefusalCode.UNKNOWN_SERVER, key + " is not known", "discover it first, or check its name")
+                .because(Cause.UNKNOWN_SERVER.of(key));
     }
 
     private interface Answerer {

@@ -2,6 +2,7 @@ package io.quorate.operations.run;
 
 import akka.actor.typed.Behavior;
 import akka.actor.typed.javadsl.Behaviors;
+import java.util.Set;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -26,9 +27,10 @@ final class OperationRun {
             OperationServices workshop,
             Previews previews,
             OperationProgress progress,
+            Set<Long> lentMaintenances,
             Consumer<OperationReport> answer) {
         return Behaviors.setup(context -> Behaviors.withTimers(timers -> {
-            OperationWork work = new OperationWork(request, workshop, previews, progress);
+            OperationWork work = new OperationWork(request, workshop, previews, progress, lentMaintenances);
             timers.startTimerWithFixedDelay(Renew.INSTANCE, ServerLocks.RENEWED_EVERY);
             context.pipeToSelf(work.run(), Done::new);
             return Behaviors.receive(Command.class)

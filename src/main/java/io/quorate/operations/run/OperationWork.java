@@ -1,6 +1,7 @@
 package io.quorate.operations.run;
 
 import io.quorate.model.InstanceKey;
+import io.quorate.model.Maintenance;
 import io.quorate.model.Member;
 import io.quorate.model.ServerStatus;
 import io.quorate.model.Topology;
@@ -54,14 +55,19 @@ final class OperationWork {
     private final ServerConnections lines;
     private final OnceOnly once;
 
-    OperationWork(OperationRequest request, OperationServices with, Previews previews, OperationProgress progress) {
+    OperationWork(
+            OperationRequest request,
+            OperationServices with,
+            Previews previews,
+            OperationProgress progress,
+            Set<Long> lentMaintenances) {
         this.request = request;
         this.operation = request.operation();
         this.with = with;
         this.previews = previews;
         this.progress = progress;
         this.tenure = LeaderLease.now(with.log());
-        this.locks = new ServerLocks(with.log(), with.clock());
+        this.locks = new ServerLocks(with.log(), with.clock(), lentMaintenances);
         this.lines = new ServerConnections(with.gateways());
         this.once = new OnceOnly(new RequestBook(with.log(), with.clock(), with.node()), request);
     }
@@ -140,9 +146,15 @@ final class OperationWork {
                     new Refusal(RefusalCode.RECOVERY_RUNNING, recovery.get(), "retry when the recovery has finished"));
         }
         String owner = request.owner().isEmpty() ? with.node() : request.owner();
-        return locks.take(scope.concern().changed(), owner, operation.describe())
+        return usableMaintenance(scope.concern())
+                .map(record -> CompletableFuture.completedStage(locks.borrow(record)))
+                .orElseGet(() -> locks.take(scope.concern().changed(), owner, operation.describe()))
                 .thenCompose(refusal -> refusal.map(this::refused)
                         .orElseGet(() -> look(scope).thenCompose(fresh -> decide(fresh, scope.concern()))));
+    }
+
+    private Optional<Maintenance> usableMaintenance(Concern concern) {
+        return operation.isAllowedInMaintenance() ? locks.operatorMaintenance(concern.changed()) : Optional.empty();
     }
 
     private CompletionStage<Topology> look(Scope scope) {
@@ -195,7 +207,9 @@ final class OperationWork {
     /** What is no obstacle to a dry run, and is one to the operation. */
     private List<String> obstacles(Topology fresh, Concern concern) {
         return Stream.concat(
-                        locks.held(concern.changed()).stream(),
+                        usableMaintenance(concern).isPresent()
+                                ? Stream.<String>empty()
+                                : locks.held(concern.changed()).stream(),
                         new RecoveryWatch(with.log(), fresh).objection().stream())
                 .map(why -> why + "; the operation is refused until that has finished")
                 .toList();

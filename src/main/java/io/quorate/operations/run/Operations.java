@@ -12,6 +12,8 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Consumer;
 
 /**
@@ -36,6 +38,7 @@ public final class Operations extends AbstractBehavior<Operations.Command> {
     private record Waiting(OperationRequest request, List<ActorRef<OperationReport>> askers) {}
 
     private final OperationServices workshop;
+    private final Set<Long> lentMaintenances = ConcurrentHashMap.newKeySet();
     private final Previews previews = new Previews();
     private final OperationProgress progress = new OperationProgress();
     private final Map<String, Waiting> waiting = new HashMap<>();
@@ -89,7 +92,7 @@ public final class Operations extends AbstractBehavior<Operations.Command> {
         // Not restarted when it fails: nobody knows how far it had got.
         getContext()
                 .spawn(
-                        OperationRun.create(request, workshop, previews, progress, answer),
+                        OperationRun.create(request, workshop, previews, progress, lentMaintenances, answer),
                         "operation-" + ++begun + "-" + request.operation().name());
     }
 

@@ -5,6 +5,7 @@ import io.quorate.log.ReplicatedLog;
 import io.quorate.model.InstanceKey;
 import io.quorate.model.Maintenance;
 import io.quorate.operations.executor.StepGuard;
+import io.quorate.operations.plan.Cause;
 import io.quorate.operations.plan.Planned.Refusal;
 import io.quorate.operations.plan.RefusalCode;
 import io.quorate.statemachine.NoteChange;
@@ -16,6 +17,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.NavigableSet;
 import java.util.Optional;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
@@ -27,6 +29,8 @@ import org.jspecify.annotations.Nullable;
  * The locks that one operation holds: maintenance records in the replicated state, all or none, for a short lease that is
  * renewed while the operation runs; so that a node that dies frees its servers soon. As a fence they are closed when one
  * has lapsed or was ended by somebody. Safe for use by several threads.
+ *
+ * <p>An operation that is allowed in maintenance borrows the operator's record as its lock, and neither renews nor ends it.
  */
 final class ServerLocks implements StepGuard {
 
@@ -37,7 +41,12 @@ final class ServerLocks implements StepGuard {
     private final InstantSource clock;
     private volatile Map<InstanceKey, Long> held = Map.of();
 
-    ServerLocks(ReplicatedLog log, InstantSource clock) {
+    private volatile Optional<Maintenance> borrowed = Optional.empty();
+    private final Set<Long> lent;
+
+    /** @param lent IDs of borrowed records, shared by this node's operations so that one at a time uses each */
+    ServerLocks(ReplicatedLog log, InstantSource clock, Set<Long> lent) {
+        this.lent = lent;
         this.log = log;
         this.clock = clock;
     }
@@ -52,14 +61,40 @@ final class ServerLocks implements StepGuard {
                 .handle((outcome, failure) -> failure == null ? took(keys, outcome) : Optional.of(refused(failure)));
     }
 
+    /** The maintenance on a single server, if it outlasts a lease and so is not the lock of another operation. */
+    Optional<Maintenance> operatorMaintenance(NavigableSet<InstanceKey> keys) {
+        if (keys.size() != 1) {
+            return Optional.empty();
+        }
+        return active(keys).stream()
+                .filter(record -> record.isActiveAt(clock.instant().plus(LEASE)))
+                .findFirst();
+    }
+
+    Optional<Refusal> borrow(Maintenance record) {
+        if (!lent.add(record.id())) {
+            return Optional.of(new Refusal(
+                    RefusalCode.LOCKED,
+                    "another operation is running on " + record.key(),
+                    "retry when it has finished"));
+        }
+        borrowed = Optional.of(record);
+        return Optional.empty();
+    }
+
     /** Which of them are held now, by whom and why: a sentence each. */
     List<String> held(NavigableSet<InstanceKey> keys) {
+        return active(keys).stream()
+                .map(lock -> lock.key() + " is in maintenance, by " + lock.owner() + ": " + lock.reason())
+                .toList();
+    }
+
+    private List<Maintenance> active(NavigableSet<InstanceKey> keys) {
         Instant now = clock.instant();
         Map<InstanceKey, Maintenance> present = log.state().notes().maintenances();
         return keys.stream()
                 .flatMap(key -> Optional.ofNullable(present.get(key)).stream())
                 .filter(lock -> lock.isActiveAt(now))
-                .map(lock -> lock.key() + " is in maintenance, by " + lock.owner() + ": " + lock.reason())
                 .toList();
     }
 
@@ -75,9 +110,12 @@ final class ServerLocks implements StepGuard {
                     return Optional.empty();
                 },
                 why -> Optional.of(new Refusal(
-                        RefusalCode.LOCKED,
-                        why,
-                        "wait for the maintenance to end, or run end-maintenance if it is stale")));
+                                RefusalCode.LOCKED,
+                                why,
+                                "wait for the maintenance to end, or run end-maintenance if it is stale")
+                        .because(active(keys).stream()
+                                .map(lock -> Cause.IN_MAINTENANCE.of(lock.key()))
+                                .toList())));
     }
 
     /** Nothing was put on the log, or nobody knows. */
@@ -103,6 +141,8 @@ final class ServerLocks implements StepGuard {
 
     /** Completes, never exceptionally, when they are free, or will be when their lease is over. */
     CompletionStage<Void> release() {
+        borrowed.ifPresent(record -> lent.remove(record.id()));
+        borrowed = Optional.empty();
         if (held.isEmpty()) {
             return CompletableFuture.completedFuture(null);
         }
@@ -115,7 +155,9 @@ final class ServerLocks implements StepGuard {
     public Optional<String> objection() {
         Instant now = clock.instant();
         Map<InstanceKey, Maintenance> present = log.state().notes().maintenances();
-        for (Map.Entry<InstanceKey, Long> lock : held.entrySet()) {
+        Map<InstanceKey, Long> needed =
+                borrowed.map(record -> Map.of(record.key(), record.id())).orElse(held);
+        for (Map.Entry<InstanceKey, Long> lock : needed.entrySet()) {
             Maintenance found = present.get(lock.getKey());
             if (found == null || found.id() != lock.getValue() || !found.isActiveAt(now)) {
                 return Optional.of("the lock on " + lock.getKey() + " was released or has expired");

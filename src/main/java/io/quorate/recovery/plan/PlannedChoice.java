@@ -39,19 +39,18 @@ public final class PlannedChoice {
     }
 
     /** What no operator can override. */
-    public List<String> forbidding(InstanceKey replica) {
+    public List<Objection> forbidding(InstanceKey replica) {
         return reasons(replica, objection -> !objection.isOverridable());
     }
 
     /** What an operator who names this replica is told, and overrides. */
-    public List<String> discouraging(InstanceKey replica) {
+    public List<Objection> discouraging(InstanceKey replica) {
         return reasons(replica, Objection::isOverridable);
     }
 
-    private List<String> reasons(InstanceKey replica, Predicate<Objection> which) {
+    private List<Objection> reasons(InstanceKey replica, Predicate<Objection> which) {
         return objections.getOrDefault(replica, List.of()).stream()
                 .filter(which)
-                .map(Objection::reason)
                 .toList();
     }
 

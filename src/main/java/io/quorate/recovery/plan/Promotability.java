@@ -88,13 +88,14 @@ final class Promotability {
 
     private void addRuleObjections(Contender contender, List<Objection> found) {
         if (contender.rule() == PromotionRule.MUST_NOT) {
-            found.add(Objection.firm("its promotion rule is must_not"));
+            found.add(Objection.firm("its promotion rule is must_not").about(Objection.Topic.PROMOTION_RULE));
         }
         constraints.ignoredHosts().stream()
                 .filter(p -> p.mayBeFoundIn(contender.key().toString()))
                 .findFirst()
                 .ifPresent(p -> found.add(Objection.firm("it matches "
-                        + constraints.decider(RecoveryKeys.PROMOTION_IGNORE_HOSTNAME_FILTERS) + " (" + p + ")")));
+                                + constraints.decider(RecoveryKeys.PROMOTION_IGNORE_HOSTNAME_FILTERS) + " (" + p + ")")
+                        .about(Objection.Topic.PROMOTION_RULE)));
         if (contender.instance().isBinlogServer()) {
             found.add(Objection.firm("it is a binlog server"));
         }
@@ -102,9 +103,10 @@ final class Promotability {
 
     private void addLogObjections(Instance instance, List<Objection> found) {
         if (!instance.binaryLog().isEnabled()) {
-            found.add(Objection.firm("it has no binary log"));
+            found.add(Objection.firm("it has no binary log").about(Objection.Topic.BINARY_LOG));
         } else if (!instance.binaryLog().logsReplicaUpdates()) {
-            found.add(Objection.firm("it does not log replicated transactions (log_replica_updates is off)"));
+            found.add(Objection.firm("it does not log replicated transactions (log_replica_updates is off)")
+                    .about(Objection.Topic.BINARY_LOG));
         }
     }
 
@@ -139,11 +141,13 @@ final class Promotability {
     private void addProgressObjections(Contender contender, List<Objection> found) {
         if (contender.isDelayed()) {
             found.add(Objection.overridable("it has a configured delay of "
-                    + contender.channel().configuredDelay().toSeconds() + " s"));
+                            + contender.channel().configuredDelay().toSeconds() + " s")
+                    .about(Objection.Topic.DELAY));
         }
         if (contender.hasErrant()) {
             found.add(blemish("it has errant transactions: "
-                    + contender.errant().orElseThrow().toLine()));
+                            + contender.errant().orElseThrow().toLine())
+                    .about(Objection.Topic.ERRANT_TRANSACTIONS));
         }
         addLagObjection(contender, found);
     }

@@ -252,7 +252,7 @@ public final class RecoveryGate {
                                 ? failure.key() + " was promoted by " + describe(r) + " and is not replaced before "
                                         + r.activeUntil().truncatedTo(ChronoUnit.MILLIS)
                                         + " unless that is acknowledged"
-                                : describe(r) + " blocks another until "
+                                : describe(r) + " blocks further recoveries until "
                                         + r.activeUntil().truncatedTo(ChronoUnit.MILLIS) + " unless it is acknowledged",
                         r.isBrief() ? "" : "RecoveryPeriodBlockSeconds",
                         "quorate-client ack-cluster-recoveries " + cluster() + " --reason \"seen\"; else it ends in "

@@ -60,4 +60,9 @@ public final class NoServers implements DiscoveryCommands, RecoveryCommands, Hos
 
     @Override
     public void clear() {}
+
+    @Override
+    public boolean monitorsServers() {
+        return false;
+    }
 }

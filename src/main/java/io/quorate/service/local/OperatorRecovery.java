@@ -83,10 +83,12 @@ public record OperatorRecovery(
                     result.successor(),
                     result.successor()
                             .map(key -> "Recovered; " + key + " is promoted")
-                            .orElse("Recovery attempted, but no instance promoted: "
+                            .orElse("Recovery attempted but no instance promoted: "
                                     + String.join("; ", result.errors())));
         }
-        String reason = ended instanceof Ended.NotAttempted not ? not.reason() : ((Ended.BrokenOff) ended).reason();
+        String reason = ended instanceof Ended.NotAttempted not
+                ? "Recovery not attempted: " + not.reason()
+                : ((Ended.BrokenOff) ended).reason();
         return new Recovered(Optional.empty(), reason);
     }
 }

@@ -16,4 +16,9 @@ public interface DiscoveryCommands {
 
     /** Whether an ignore filter keeps this server out. */
     boolean isIgnored(InstanceKey key);
+
+    /** False on a node that only serves keys. */
+    default boolean monitorsServers() {
+        return true;
+    }
 }

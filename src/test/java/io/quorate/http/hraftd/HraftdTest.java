@@ -14,6 +14,7 @@ import io.quorate.log.Leadership;
 import io.quorate.log.LogUnavailable;
 import java.net.InetAddress;
 import java.net.UnknownHostException;
+import java.util.List;
 import java.util.Optional;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
@@ -292,5 +293,13 @@ class HraftdTest {
         assertThat(post("/hraftd/dojob/myjob", "{}").body())
                 .isEqualTo("{\"ok\":false,\"msg\":\"no job is registered as '/myjob': this program runs no jobs\"}");
         assertThat(node.get("/hraftd/dojob/myjob").status()).isEqualTo(405);
+    }
+
+    @Test
+    void barePathsGetThePrefixAndKeepTheirEncoding() {
+        assertThat(List.of("/key/a%2Fb%2541%20%C3%A4?x=%26", "/key", "/raft/remove", "/keys"))
+                .map(path -> Hraftd.withPrefix(HttpRequest.GET(path)).getUri().toString())
+                .containsExactly(
+                        "/hraftd/key/a%2Fb%2541%20%C3%A4?x=%26", "/hraftd/key", "/hraftd/raft/remove", "/keys");
     }
 }

@@ -3,7 +3,10 @@ package io.quorate.http.v1;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import io.quorate.http.Settings;
 import io.quorate.http.TestNode;
+import java.util.List;
+import java.util.Optional;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
@@ -52,5 +55,19 @@ class Ham4dbTest {
                 .isEqualTo("db1:3306");
         assertThat(node.get("/ham4db/api/mysql").status()).isEqualTo(404);
         assertThat(node.get("/ham4db/web").status()).isEqualTo(404);
+    }
+
+    @Test
+    void theDialectServesBothClientsUnderApi() {
+        assertThat(node.get("/api/mysql/topology/shop").json().fieldNames())
+                .toIterable()
+                .containsExactly("Code", "Message", "Details");
+        try (TestNode ham4db = new TestNode(Settings.onLoopback(0)
+                .with(new Settings.Transport(Optional.empty(), Optional.empty(), true, List.of(), true)))) {
+            JsonNode answer = ham4db.get("/api/topology/shop").json();
+            assertThat(answer.path("Detail").asText())
+                    .contains("db2:3306")
+                    .isEqualTo(answer.path("Details").asText());
+        }
     }
 }

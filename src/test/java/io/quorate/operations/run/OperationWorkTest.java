@@ -19,6 +19,8 @@ import io.quorate.operations.plan.move.MoveReplicasByGtid;
 import io.quorate.operations.plan.move.Reattach;
 import io.quorate.operations.plan.move.Rejoin;
 import io.quorate.operations.plan.move.Relocate;
+import io.quorate.operations.plan.server.StopReplica;
+import io.quorate.operations.plan.server.SwitchReadOnly;
 import io.quorate.readmodel.FakeLog;
 import io.quorate.readmodel.PastRecoveries;
 import io.quorate.statemachine.NoteChange;
@@ -33,6 +35,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import org.junit.jupiter.api.AfterEach;
@@ -52,6 +55,7 @@ class OperationWorkTest {
     private final FakeLog log = new FakeLog();
     private final ExecutorService blocking = Executors.newCachedThreadPool();
     private final List<InstanceKey> refreshed = new ArrayList<>();
+    private final Set<Long> lentMaintenances = ConcurrentHashMap.newKeySet();
     private final Previews previews = new Previews();
     private final Operation relocation = new Relocate(key("db2"), key("db3"));
 
@@ -78,7 +82,7 @@ class OperationWorkTest {
     }
 
     private OperationReport run(OperationRequest request) {
-        return new OperationWork(request, workshop, previews, new OperationProgress())
+        return new OperationWork(request, workshop, previews, new OperationProgress(), lentMaintenances)
                 .run()
                 .toCompletableFuture()
                 .join();
@@ -160,7 +164,7 @@ class OperationWorkTest {
         log.propose(new NoteChange.BeginMaintenance(
                 key("db4"), "bob", "disk check", NOW, Optional.of(NOW.plusSeconds(60))));
         OperationRequest all = OperationRequest.of(new MoveReplicasByGtid(key("db1"), key("db3"), ""), "ann");
-        assertThat(refusal(all)).startsWith("db4:3306 is in maintenance already, by bob: disk check");
+        assertThat(refusal(all)).startsWith("db4:3306 is already in maintenance by bob: disk check");
         assertThat(locked()).containsExactly(key("db4"));
         assertThat(servers.server("db2").calls()).isEmpty();
     }
@@ -374,5 +378,28 @@ class OperationWorkTest {
         run(new OperationRequest(relocation, "ann", true, Optional.empty(), Optional.of("r1")));
         assertThat(((OperationReport.Concluded) run(underId(relocation))).isDone())
                 .isTrue();
+    }
+
+    @Test
+    void serverOperationsRunOneAtATimeInMaintenanceAndKeepIt() {
+        log.propose(new NoteChange.BeginMaintenance(
+                key("db2"), "bob", "disk check", NOW, Optional.of(NOW.plusSeconds(600))));
+        List<OperationReport> concurrent = new ArrayList<>();
+        servers.server("db2").before("stop", () -> concurrent.add(run(new SwitchReadOnly(key("db2"), true))));
+
+        assertThat(ended(new StopReplica(key("db2"))).isDone()).isTrue();
+        assertThat(concurrent).isNotEmpty().hasOnlyElementsOfType(OperationReport.Refused.class);
+        assertThat(ended(new SwitchReadOnly(key("db2"), true)).isDone()).isTrue();
+        assertThat(run(relocation)).isInstanceOf(OperationReport.Refused.class);
+        assertThat(locked()).containsExactly(key("db2"));
+    }
+
+    @Test
+    void theLockOfAnotherOperationIsNotBorrowed() {
+        List<OperationReport> concurrent = new ArrayList<>();
+        servers.server("db2").before("changeSource", () -> concurrent.add(run(new StopReplica(key("db2")))));
+
+        assertThat(ended(relocation).isDone()).isTrue();
+        assertThat(concurrent).singleElement().isInstanceOf(OperationReport.Refused.class);
     }
 }

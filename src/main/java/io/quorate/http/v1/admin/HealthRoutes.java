@@ -15,6 +15,7 @@ import io.quorate.service.port.Ports;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -24,8 +25,6 @@ import java.util.regex.Pattern;
 public final class HealthRoutes {
 
     private static final Answer NOT_LEADER = Answer.withStatus(404, Json.string("Not leader"));
-
-    private static final String NO_OTHER_FILE = "config: only the files that the node was started with can be reloaded";
 
     private static final Pattern SECRET_HEADER = Pattern.compile(
             "authorization|cookie|token|secret|passw|api-?key|jwt|assertion|credential|session|oidc-data");
@@ -46,16 +45,15 @@ public final class HealthRoutes {
         table.askLeader("routed-leader-check", r -> leaderCheck(NOT_LEADER));
         table.askLeader("routed-leader-check/:errorStatusCode", r -> leaderCheck(notLeader(r)));
         table.readHere("headers", HealthRoutes::headers);
-        table.changeHere(
-                "reload-configuration", r -> !r.query("config").isEmpty() ? refused(NO_OTHER_FILE) : reloaded());
-        table.change("reload-cluster-alias", r -> refused("reload-cluster-alias is retired: aliases are never stale"));
+        table.changeHere("reload-configuration", r -> reloaded(r.query("config")));
+        table.change("reload-cluster-alias", r -> refused("This API call has been retired: aliases are never stale"));
     }
 
-    private CompletionStage<Answer> reloaded() {
+    private CompletionStage<Answer> reloaded(String overlay) {
         return ports.reloading()
-                .reload()
+                .reload(Optional.of(overlay).filter(file -> !file.isEmpty()))
                 .thenApply(outcome -> outcome.isAccepted()
-                        ? Answer.ok(outcome.message(), Json.string(""))
+                        ? Answer.ok(outcome.message(), Json.string(overlay))
                         : Answer.error(outcome.message()));
     }
 

@@ -54,7 +54,7 @@ public final class MetricsRoutes {
     private Answer raw(ApiRequest request) {
         long seconds = request.integer("seconds");
         if (seconds <= 0) {
-            throw new BadRequest("Invalid seconds: '" + seconds + "' must be above 0");
+            throw new BadRequest("Invalid value provided for seconds: '" + seconds + "' must be above 0");
         }
         return Answer.bare(Json.arrayOrNull(samples(seconds), ProbeMetricsJson::write));
     }
@@ -63,7 +63,8 @@ public final class MetricsRoutes {
     private List<ProbesAtOnce.Second> probesAtOnce(ApiRequest request) {
         int seconds = (int) Math.min(seconds(request), MOST_SECONDS);
         if (request.has("queue") && !QUEUES.contains(request.path("queue"))) {
-            throw new BadRequest("Unknown queue: '" + request.path("queue") + "'; expected one of " + QUEUES);
+            throw new BadRequest("Unable to generate discovery queue aggregated metrics for unknown queue: '"
+                    + request.path("queue") + "'; expected one of " + QUEUES);
         }
         boolean isEmpty =
                 seconds == 0 || (request.has("queue") && request.path("queue").equals("DEADINSTANCES"));

@@ -8,14 +8,18 @@ import io.quorate.http.routing.EndpointTable;
 import io.quorate.log.Group;
 import io.quorate.log.GroupStatus;
 import io.quorate.log.GroupStatus.MemberStatus;
+import io.quorate.service.Failures;
 import io.quorate.service.Members;
 import io.quorate.service.Membership;
+import io.quorate.service.Rejected;
 import io.quorate.service.port.LocalMember;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
+import java.util.function.Supplier;
 
 /**
  * The old systems' questions about a group, and the old ways to change it. Any node can be asked: the group has its
@@ -83,9 +87,15 @@ public record RaftRoutes(Optional<LocalMember> seat) {
         table.changeHere("raft-yield/:node", r -> yieldTo(seat, r.path("node").strip()));
         table.changeHere(
                 "raft-yield-hint/:hint", r -> yieldToHint(seat, r.path("hint").strip()));
-        table.changeHere("raft-add-peer/:addr", r -> add(seat, r.path("addr").strip()));
         table.changeHere(
-                "raft-remove-peer/:addr", r -> remove(seat, r.path("addr").strip()));
+                "raft-add-peer/:addr",
+                r -> prefixed(
+                        "Cannot add raft peer", () -> add(seat, r.path("addr").strip())));
+        table.changeHere(
+                "raft-remove-peer/:addr",
+                r -> prefixed(
+                        "Cannot remove raft peer",
+                        () -> remove(seat, r.path("addr").strip())));
         // Members say how they fare in what they answer to the leader; old nodes' reports are taken and not needed.
         table.readHere(
                 "raft-follower-health-report/:token/:raftBind/:raftAdvertise",
@@ -97,7 +107,8 @@ public record RaftRoutes(Optional<LocalMember> seat) {
                         .thenApply(to -> Answer.ok("Leadership handed to " + to, Json.nothing())));
         table.changeHere(
                 "grab-election",
-                r -> done(Answer.error("grab-election: leadership is not grabbed in a raft setup; use raft-yield")));
+                r -> done(Answer.error(
+                        "Unable to grab election: leadership is not grabbed in a raft setup; use raft-yield")));
     }
 
     /** A follower that has not heard of a leader for longer than an election takes is not healthy. */
@@ -129,6 +140,18 @@ public record RaftRoutes(Optional<LocalMember> seat) {
         return new Membership(seat)
                 .transfer(Optional.of(member.id()))
                 .thenApply(to -> Answer.ok("Leader is " + to, Json.string(hint)));
+    }
+
+    /** Puts orchestrator's phrase before a refusal. */
+    private static CompletionStage<Answer> prefixed(String phrase, Supplier<CompletionStage<Answer>> change) {
+        return CompletableFuture.completedFuture(change)
+                .thenCompose(Supplier::get)
+                .exceptionally(thrown -> {
+                    Throwable cause = Failures.cause(thrown);
+                    throw cause instanceof Rejected || cause instanceof BadRequest
+                            ? new BadRequest(phrase + ": " + Failures.sentence(cause))
+                            : new CompletionException(cause);
+                });
     }
 
     private static BadRequest unknown(Group group, String name) {

@@ -3,6 +3,7 @@ package io.quorate.http.v1.operations;
 import io.quorate.api.KeyJson;
 import io.quorate.http.Answer;
 import io.quorate.http.ApiRequest;
+import io.quorate.http.OrchestratorPhrases;
 import io.quorate.http.routing.EndpointTable;
 import io.quorate.http.v1.Lookup;
 import io.quorate.model.Instance;
@@ -32,7 +33,7 @@ public record CompatibilityRoutes(Lookup lookup) {
             Situation situation = lookup.fleet().situation(keys.own(), keys.other());
             Optional<Refusal> objection = Compatibility.objection(situation, keys.own(), keys.other(), byGtid);
             return objection
-                    .map(why -> Answer.error(why.sentence()))
+                    .map(why -> Answer.error(OrchestratorPhrases.message(why)))
                     .orElseGet(() -> Answer.ok("true", KeyJson.of(keys.other())));
         });
     }
@@ -42,7 +43,7 @@ public record CompatibilityRoutes(Lookup lookup) {
             Situation situation = lookup.fleet().situation(key);
             Checked<Instance> source = situation.known(key);
             return source.refusal()
-                    .map(why -> Answer.error(why.sentence()))
+                    .map(why -> Answer.error(OrchestratorPhrases.message(why)))
                     .orElseGet(() -> Candidates.of(situation, key)
                             .best()
                             .map(best -> Answer.ok("Candidate of " + key + ": " + best.key(), KeyJson.of(best.key())))

@@ -5,13 +5,13 @@ import io.quorate.api.KeyJson;
 import io.quorate.http.Answer;
 import io.quorate.http.ApiRequest;
 import io.quorate.http.BadRequest;
+import io.quorate.http.OrchestratorPhrases;
 import io.quorate.http.routing.EndpointTable;
 import io.quorate.http.v1.Lookup;
 import io.quorate.model.BinlogCoordinates;
 import io.quorate.model.BinlogCoordinates.Kind;
 import io.quorate.operations.plan.Checked;
 import io.quorate.operations.plan.Equivalences.Place;
-import io.quorate.operations.plan.Planned.Refusal;
 import io.quorate.operations.query.LogQueries;
 import io.quorate.operations.query.LogQueries.Entry;
 import io.quorate.service.port.Ports;
@@ -101,8 +101,8 @@ public record LogRoutes(Lookup lookup, Ports ports) {
     static <T> Function<Checked<T>, Answer> orRefusal(Function<T, Answer> form) {
         return checked -> checked.value()
                 .map(form)
-                .orElseGet(() ->
-                        Answer.error(checked.refusal().map(Refusal::sentence).orElse("")));
+                .orElseGet(() -> Answer.error(
+                        checked.refusal().map(OrchestratorPhrases::message).orElse("")));
     }
 
     /** The place as the message, the text as the details. */

@@ -6,6 +6,7 @@ import io.quorate.api.PreviewJson;
 import io.quorate.http.Answer;
 import io.quorate.http.ApiRequest;
 import io.quorate.http.BadRequest;
+import io.quorate.http.OrchestratorPhrases;
 import io.quorate.http.routing.EndpointTable;
 import io.quorate.http.v1.Lookup;
 import io.quorate.http.v1.Rendering;
@@ -83,7 +84,7 @@ public record OperationRoutes(Lookup lookup, Rendering rendering, Services servi
                         request.positive("seconds", 86_400)
                                 .map(Duration::ofSeconds)
                                 .orElse(StopReplicaNicely.USUAL_LIMIT));
-            case "delay-replication" -> new DelayReplication(key, Duration.ofSeconds(request.integer("seconds")));
+            case "delay-replication" -> new DelayReplication(key, delay(request));
             case "forget-errant" -> resetErrant(key, request.query("keep"));
             case "inject-errant" ->
                 new InjectErrant(
@@ -108,6 +109,14 @@ public record OperationRoutes(Lookup lookup, Rendering rendering, Services servi
         };
     }
 
+    private static Duration delay(ApiRequest request) {
+        String text = request.path("seconds").strip();
+        return request.asInteger(text)
+                .map(Duration::ofSeconds)
+                .orElseThrow(() ->
+                        new BadRequest("Invalid value provided for seconds: '" + text + "' is not a whole number"));
+    }
+
     private static Operation resetErrant(InstanceKey key, String keep) {
         try {
             return keep.isEmpty() ? new ForgetErrant(key) : new RestoreHistory(key, OracleGtidSet.parse(keep));
@@ -121,7 +130,10 @@ public record OperationRoutes(Lookup lookup, Rendering rendering, Services servi
             Refusal refusal = refused.refusal();
             return refusal.code() == RefusalCode.OUTCOME_UNKNOWN
                     ? Answer.error("It is not known whether this took effect: " + refusal.sentence())
-                    : Answer.error("Cannot " + report.operation().describe() + ": " + refusal.sentence());
+                    : Answer.error(OrchestratorPhrases.message(
+                            refusal.causes(),
+                            report.operation().name(),
+                            "Cannot " + report.operation().describe() + ": " + refusal.sentence()));
         }
         if (report instanceof OperationReport.Previewed previewed) {
             return Answer.ok(

@@ -5,6 +5,7 @@ import io.quorate.api.PreviewJson;
 import io.quorate.api.RecoveryJson;
 import io.quorate.http.Answer;
 import io.quorate.http.ApiRequest;
+import io.quorate.http.OrchestratorPhrases;
 import io.quorate.http.Settings;
 import io.quorate.http.routing.EndpointTable;
 import io.quorate.http.v1.Lookup;
@@ -66,7 +67,12 @@ public record TakeoverRoutes(Lookup lookup, Recoveries recoveries, Settings sett
 
     Answer answer(Told told, String command) {
         if (told instanceof Refused refused) {
-            return Answer.error(command + ": " + refused.sentence());
+            return Answer.error(OrchestratorPhrases.message(
+                    refused.obstacles().stream()
+                            .flatMap(obstacle -> obstacle.causes().stream())
+                            .toList(),
+                    command,
+                    command + ": " + refused.sentence()));
         }
         if (told instanceof Previewed previewed) {
             return Answer.ok(
@@ -87,7 +93,9 @@ public record TakeoverRoutes(Lookup lookup, Recoveries recoveries, Settings sett
                 .map(key -> Answer.ok(
                         command + ": successor promoted: " + key + (errors.isEmpty() ? "" : "; but: " + errors),
                         recovery(ended.uid())))
-                .orElseGet(() -> Answer.error(command + ": no successor promoted: " + errors, recovery(ended.uid())));
+                .orElseGet(() -> Answer.error(
+                        command + ": no successor promoted: Recovery attempted yet no replica promoted: " + errors,
+                        recovery(ended.uid())));
     }
 
     private Json.Body recovery(String uid) {

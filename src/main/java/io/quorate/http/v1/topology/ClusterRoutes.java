@@ -149,7 +149,7 @@ public record ClusterRoutes(Lookup lookup, Rendering rendering, Clusters cluster
         return Primaries.current(cluster, lookup.view().state().recoveries().servers())
                 .map(head -> rendering.instance(cluster, head))
                 .orElseThrow(() ->
-                        new BadRequest("No masters found: no primary of " + cluster.name() + " was ever reached"));
+                        new BadRequest("No masters found for " + cluster.name() + ": its primary was never reached"));
     }
 
     private CompletionStage<Answer> snapshot(ApiRequest request) {

@@ -70,7 +70,7 @@ public record DiscoveryRoutes(Lookup lookup, Rendering rendering, Discovery disc
     }
 
     private CompletionStage<Answer> forget(ApiRequest request) {
-        InstanceKey key = lookup.literalKey(request, "host", "port");
+        InstanceKey key = lookup.unresolvedKey(request);
         return discovery
                 .forget(request, key)
                 .thenApply(state -> Answer.ok("Instance forgotten: " + key, KeyJson.of(key)));

@@ -80,7 +80,9 @@ public record DowntimeRoutes(Lookup lookup, Downtimes downtimes, InstanceMetadat
                 key -> downtimes.beginMaintenance(request, key, period).exceptionally(failure -> {
                     // orchestrator's clients print the 0 in the details of a refusal.
                     throw Failures.cause(failure) instanceof Rejected
-                            ? new BadRequest(Failures.sentence(failure), Json.number(0))
+                            ? new BadRequest(
+                                    "Cannot begin maintenance for instance: " + key + "; " + Failures.sentence(failure),
+                                    Json.number(0))
                             : new CompletionException(Failures.cause(failure));
                 }),
                 key -> "Maintenance begun: " + key);

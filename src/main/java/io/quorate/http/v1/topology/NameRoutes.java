@@ -4,6 +4,7 @@ import io.quorate.api.Json;
 import io.quorate.api.KeyJson;
 import io.quorate.http.Answer;
 import io.quorate.http.ApiRequest;
+import io.quorate.http.OrchestratorPhrases;
 import io.quorate.http.routing.EndpointTable;
 import io.quorate.http.v1.Lookup;
 import io.quorate.service.Failures;
@@ -31,7 +32,10 @@ public record NameRoutes(Ports ports, Lookup lookup, InstanceMetadata instances)
                         .connect(key)
                         .handle((connected, failure) -> failure == null
                                 ? Answer.ok("Instance resolved", KeyJson.of(key))
-                                : Answer.error("Cannot connect to " + key + ": " + Failures.sentence(failure))));
+                                : Answer.error(OrchestratorPhrases.message(
+                                        Failures.networkCauses(key, failure),
+                                        "",
+                                        "Cannot connect to " + key + ": " + Failures.sentence(failure)))));
     }
 
     private Answer cache(ApiRequest request) {

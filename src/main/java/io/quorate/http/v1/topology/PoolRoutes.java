@@ -112,9 +112,10 @@ public record PoolRoutes(Lookup lookup, Rendering rendering, Pools pools, Settin
     private Answer lag(ApiRequest request) {
         ClusterView cluster = lookup.cluster(request);
         long most = Pools.lag(usable(request, cluster).stream())
-                .orElseThrow(() -> new BadRequest("No instances of a pool in cluster " + cluster.name()
-                        + (request.has("pool") ? " and pool " + request.path("pool") : "")
-                        + " whose lag is known"));
+                .orElseThrow(() -> new BadRequest(
+                        "No instances found in GetInstancesMaxLag: no pool member in cluster " + cluster.name()
+                                + (request.has("pool") ? " and pool " + request.path("pool") : "")
+                                + " whose lag is known"));
         return Answer.ok("Heuristic pool lag of cluster " + cluster.name() + ": " + most + "s", Json.number(most));
     }
 }

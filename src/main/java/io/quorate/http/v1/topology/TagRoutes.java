@@ -68,7 +68,9 @@ public record TagRoutes(Lookup lookup, Tags tags) {
 
     private CompletionStage<Answer> removeEverywhere(ApiRequest request, TagSelector tag) {
         if (!tag.isNegated() && !tag.hasValue()) {
-            throw new BadRequest("untag-all needs a tag with its value, as name=value; got '" + tag + "'");
+            throw new BadRequest(
+                    "Untag: either indicate an instance or a tag value; untag-all needs a tag with its value, as name=value; got '"
+                            + tag + "'");
         }
         return untag(request, tag, key -> true);
     }

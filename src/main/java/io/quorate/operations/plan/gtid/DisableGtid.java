@@ -2,6 +2,7 @@ package io.quorate.operations.plan.gtid;
 
 import io.quorate.model.InstanceKey;
 import io.quorate.model.ReplicationChannel.Positioning;
+import io.quorate.operations.plan.Cause;
 import io.quorate.operations.plan.OnOneServer;
 import io.quorate.operations.plan.Operation;
 import io.quorate.operations.plan.Planned;
@@ -43,7 +44,8 @@ public record DisableGtid(InstanceKey key) implements Operation {
 
     private Optional<Refusal> isOffAlready(Replica replica) {
         return replica.positioning() == Positioning.FILE_AND_POSITION
-                ? Optional.of(Refusal.of(RefusalCode.WRONG_STATE, key + " does not use GTID"))
+                ? Optional.of(Refusal.of(RefusalCode.WRONG_STATE, key + " does not use GTID")
+                        .because(Cause.GTID_ALREADY_OFF.of(key)))
                 : Optional.empty();
     }
 
@@ -51,9 +53,10 @@ public record DisableGtid(InstanceKey key) implements Operation {
     private Optional<Refusal> knowsNoPosition(Replica replica) {
         return replica.channel().executedCoordinates().isEmpty()
                 ? Optional.of(new Refusal(
-                        RefusalCode.WRONG_STATE,
-                        "the position of " + key + " in the binary log of " + replica.source() + " is unknown",
-                        "wait until it has applied a transaction from that source"))
+                                RefusalCode.WRONG_STATE,
+                                "the position of " + key + " in the binary log of " + replica.source() + " is unknown",
+                                "wait until it has applied a transaction from that source")
+                        .because(Cause.CANNOT_DISABLE_GTID.of(key)))
                 : Optional.empty();
     }
 

@@ -6,6 +6,7 @@ import io.quorate.model.Member;
 import io.quorate.model.ReplicationChannel.Positioning;
 import io.quorate.model.Topology;
 import io.quorate.model.gtid.GtidSet;
+import io.quorate.operations.plan.Cause;
 import io.quorate.operations.plan.Concern;
 import io.quorate.operations.plan.OnOneServer;
 import io.quorate.operations.plan.Operation;
@@ -59,7 +60,8 @@ public record EnableGtid(InstanceKey key) implements Operation {
     private Optional<Refusal> isOnAlready(Replica replica) {
         return replica.positioning() == Positioning.FILE_AND_POSITION
                 ? Optional.empty()
-                : Optional.of(Refusal.of(RefusalCode.WRONG_STATE, key + " uses GTID already"));
+                : Optional.of(Refusal.of(RefusalCode.WRONG_STATE, key + " uses GTID already")
+                        .because(Cause.GTID_ALREADY_ON.of(key)));
     }
 
     private Optional<Refusal> incapable(Replica replica, Instance source) {
@@ -68,8 +70,9 @@ public record EnableGtid(InstanceKey key) implements Operation {
             return source.version().isMariaDb()
                     ? Optional.empty()
                     : Optional.of(Refusal.of(
-                            RefusalCode.NO_GTID,
-                            key + " is MariaDB and " + source.key() + " is not: their GTIDs differ"));
+                                    RefusalCode.NO_GTID,
+                                    key + " is MariaDB and " + source.key() + " is not: their GTIDs differ")
+                            .because(Cause.CANNOT_ENABLE_GTID.of(key)));
         }
         String modes = "gtid_mode is '" + replica.instance().gtid().mode() + "' on " + key + " and '"
                 + source.gtid().mode() + "' on " + source.key();
@@ -78,9 +81,10 @@ public record EnableGtid(InstanceKey key) implements Operation {
         return isAble
                 ? Optional.empty()
                 : Optional.of(new Refusal(
-                        RefusalCode.NO_GTID,
-                        "GTID cannot be switched on for " + key + ": " + modes,
-                        "set gtid_mode to ON on both"));
+                                RefusalCode.NO_GTID,
+                                "GTID cannot be switched on for " + key + ": " + modes,
+                                "set gtid_mode to ON on both")
+                        .because(Cause.CANNOT_ENABLE_GTID.of(key)));
     }
 
     private Optional<Refusal> purged(Replica replica, Instance source) {
@@ -90,9 +94,10 @@ public record EnableGtid(InstanceKey key) implements Operation {
             return Optional.empty();
         }
         return Optional.of(Refusal.of(
-                RefusalCode.PURGED,
-                source.key() + " has purged transactions that " + key + " has not executed: "
-                        + gone.get().subtract(own.get()).toLine()));
+                        RefusalCode.PURGED,
+                        source.key() + " has purged transactions that " + key + " has not executed: "
+                                + gone.get().subtract(own.get()).toLine())
+                .because(Cause.CANNOT_ENABLE_GTID.of(key)));
     }
 
     private Planned enable(Replica replica, Situation situation) {

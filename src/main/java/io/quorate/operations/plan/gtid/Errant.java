@@ -9,7 +9,9 @@ import io.quorate.model.gtid.GtidSet;
 import io.quorate.model.gtid.GtidSource;
 import io.quorate.model.gtid.Lineage;
 import io.quorate.model.gtid.OracleGtidSet;
+import io.quorate.operations.plan.Cause;
 import io.quorate.operations.plan.Checked;
+import io.quorate.operations.plan.Planned.Refusal;
 import io.quorate.operations.plan.RefusalCode;
 import io.quorate.operations.plan.Situation;
 import java.util.ArrayList;
@@ -42,21 +44,23 @@ public record Errant(Instance instance, OracleGtidSet errant) {
         if (instance.gtid().supportsOracleGtid()) {
             return Checked.of(instance);
         }
-        return Checked.refused(
-                RefusalCode.NO_GTID,
-                instance.key()
-                        + (instance.version().isMariaDb()
-                                ? " is a MariaDB server; errant transactions are located and repaired only on MySQL"
-                                : " does not use GTIDs (gtid_mode is '"
-                                        + instance.gtid().mode() + "')"));
+        return Checked.refused(Refusal.of(
+                        RefusalCode.NO_GTID,
+                        instance.key()
+                                + (instance.version().isMariaDb()
+                                        ? " is a MariaDB server; errant transactions are located and repaired only on MySQL"
+                                        : " does not use GTIDs (gtid_mode is '"
+                                                + instance.gtid().mode() + "')"))
+                .because(List.of(Cause.NO_ERRANT.of(instance.key()), Cause.NO_MYSQL_GTID.of(instance.key()))));
     }
 
     private static Checked<Errant> of(Situation situation, Instance instance) {
         Optional<InstanceKey> above = instance.above();
         if (above.isEmpty()) {
-            return Checked.refused(
-                    RefusalCode.NOT_A_REPLICA,
-                    instance.key() + " has no source to compare with for errant transactions");
+            return Checked.refused(Refusal.of(
+                            RefusalCode.NOT_A_REPLICA,
+                            instance.key() + " has no source to compare with for errant transactions")
+                    .because(Cause.NO_ERRANT.of(instance.key())));
         }
         return situation.live(above.get()).then(source -> of(situation.topology(), instance, source));
     }
@@ -80,13 +84,14 @@ public record Errant(Instance instance, OracleGtidSet errant) {
                             + source.key() + " is unknown");
         }
         return errant.get().isEmpty()
-                ? Checked.refused(
-                        RefusalCode.WRONG_STATE,
-                        instance.key() + " has no errant transactions: "
-                                + (own.get().isEmpty()
-                                        ? "it has executed none"
-                                        : source.key() + " has all of "
-                                                + own.get().toLine()))
+                ? Checked.refused(Refusal.of(
+                                RefusalCode.WRONG_STATE,
+                                instance.key() + " has no errant transactions: "
+                                        + (own.get().isEmpty()
+                                                ? "it has executed none"
+                                                : source.key() + " has all of "
+                                                        + own.get().toLine()))
+                        .because(Cause.NO_ERRANT.of(instance.key())))
                 : Checked.of(new Errant(instance, errant.get()));
     }
 

@@ -6,6 +6,7 @@ import io.quorate.model.ThreadState;
 import io.quorate.model.Topology;
 import io.quorate.model.gtid.GtidSet;
 import io.quorate.model.gtid.OracleGtidSet;
+import io.quorate.operations.plan.Cause;
 import io.quorate.operations.plan.Concern;
 import io.quorate.operations.plan.OnOneServer;
 import io.quorate.operations.plan.Operation;
@@ -100,9 +101,10 @@ public record ForgetErrant(InstanceKey key) implements Operation {
         return followers.isEmpty()
                 ? Optional.empty()
                 : Optional.of(new Refusal(
-                        RefusalCode.WRONG_STATE,
-                        key + " has replicas, which need its binary logs: " + followers,
-                        "move them away first"));
+                                RefusalCode.WRONG_STATE,
+                                key + " has replicas, which need its binary logs: " + followers,
+                                "move them away first")
+                        .because(Cause.HAS_REPLICAS.of(key, followers.size())));
     }
 
     /** Only the channel that places the server in its topology is stopped by this. */

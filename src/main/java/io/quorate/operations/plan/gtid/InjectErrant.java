@@ -5,6 +5,7 @@ import io.quorate.model.InstanceKey;
 import io.quorate.model.Member;
 import io.quorate.model.Topology;
 import io.quorate.model.gtid.Gtid;
+import io.quorate.operations.plan.Cause;
 import io.quorate.operations.plan.Checked;
 import io.quorate.operations.plan.Concern;
 import io.quorate.operations.plan.OnOneServer;
@@ -55,6 +56,11 @@ public record InjectErrant(InstanceKey key, int limit) implements Operation {
     }
 
     @Override
+    public boolean isAllowedInMaintenance() {
+        return true;
+    }
+
+    @Override
     public Planned plan(Situation situation) {
         return Errant.of(situation, key)
                 .unless(this::tooMany)
@@ -80,7 +86,8 @@ public record InjectErrant(InstanceKey key, int limit) implements Operation {
                 .primary()
                 .map(member -> situation.live(member.key()))
                 .orElseGet(() -> Checked.refused(
-                        RefusalCode.NOBODY, "The cluster of " + key + " has no primary to commit them on"));
+                        Refusal.of(RefusalCode.NOBODY, "The cluster of " + key + " has no primary to commit them on")
+                                .because(Cause.NO_WRITABLE_PRIMARY.of())));
     }
 
     private record OnPrimary(Errant errant, Instance primary) {
@@ -88,13 +95,15 @@ public record InjectErrant(InstanceKey key, int limit) implements Operation {
         Optional<Refusal> objection() {
             if (primary.isReadOnly()) {
                 return Optional.of(Refusal.of(
-                        RefusalCode.WRONG_STATE, primary.key() + ", the primary of the cluster, is read-only"));
+                                RefusalCode.WRONG_STATE, primary.key() + ", the primary of the cluster, is read-only")
+                        .because(Cause.NO_WRITABLE_PRIMARY.of()));
             }
             if (!primary.gtid().mode().equals("ON") && !primary.gtid().mode().equals("ON_PERMISSIVE")) {
                 return Optional.of(Refusal.of(
-                        RefusalCode.NO_GTID,
-                        primary.key() + " does not accept GTIDs: its gtid_mode is '"
-                                + primary.gtid().mode() + "'"));
+                                RefusalCode.NO_GTID,
+                                primary.key() + " does not accept GTIDs: its gtid_mode is '"
+                                        + primary.gtid().mode() + "'")
+                        .because(Cause.NO_MYSQL_GTID.of(primary.key())));
             }
             boolean hasTags = errant.errant().sources().stream().anyMatch(s -> s.isTagged());
             return hasTags && !primary.version().isAtLeast(TAGS_SINCE[0], TAGS_SINCE[1], TAGS_SINCE[2])

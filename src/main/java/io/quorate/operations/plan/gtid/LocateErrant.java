@@ -3,7 +3,9 @@ package io.quorate.operations.plan.gtid;
 import io.quorate.model.InstanceKey;
 import io.quorate.model.Topology;
 import io.quorate.model.gtid.OracleGtidSet;
+import io.quorate.operations.plan.Cause;
 import io.quorate.operations.plan.Checked;
+import io.quorate.operations.plan.Planned.Refusal;
 import io.quorate.operations.plan.RefusalCode;
 import io.quorate.operations.plan.Situation;
 import java.util.List;
@@ -30,8 +32,9 @@ public record LocateErrant(InstanceKey key) {
         OracleGtidSet gone = errant.errant().intersect(purged);
         return gone.isEmpty()
                 ? Checked.of(errant.errant())
-                : Checked.refused(
-                        RefusalCode.PURGED,
-                        "The binary logs of " + errant.key() + " with " + gone.toLine() + " have been purged");
+                : Checked.refused(Refusal.of(
+                                RefusalCode.PURGED,
+                                "The binary logs of " + errant.key() + " with " + gone.toLine() + " have been purged")
+                        .because(Cause.ERRANT_PURGED.of(errant.key())));
     }
 }

@@ -1,6 +1,7 @@
 package io.quorate.operations.plan.move;
 
 import io.quorate.model.InstanceKey;
+import io.quorate.operations.plan.Cause;
 import io.quorate.operations.plan.Operation;
 import io.quorate.operations.plan.Plan;
 import io.quorate.operations.plan.Planned;
@@ -45,9 +46,10 @@ public record Detach(InstanceKey replica) implements Operation {
                 .unless(r -> Replica.toGroupMember(r.instance()))
                 .unless(r -> r.source().isDetached()
                         ? Optional.of(Refusal.of(
-                                RefusalCode.WRONG_STATE,
-                                replica + " is detached already, from "
-                                        + r.source().reattached()))
+                                        RefusalCode.WRONG_STATE,
+                                        replica + " is detached already, from "
+                                                + r.source().reattached())
+                                .because(Cause.ALREADY_DETACHED.of(replica)))
                         : Optional.empty())
                 .plan(this::ready);
     }

@@ -3,6 +3,7 @@ package io.quorate.operations.plan.move;
 import io.quorate.model.Instance;
 import io.quorate.model.InstanceKey;
 import io.quorate.model.ReplicationChannel.Positioning;
+import io.quorate.operations.plan.Cause;
 import io.quorate.operations.plan.Checked;
 import io.quorate.operations.plan.OperationPolicy;
 import io.quorate.operations.plan.Planned.Refusal;
@@ -42,23 +43,26 @@ record GtidMove(Replica replica, Instance source) {
         return switch (replica.positioning()) {
             case FILE_AND_POSITION ->
                 Optional.of(new Refusal(
-                        RefusalCode.NO_GTID,
-                        replica.key() + " replicates by file and position",
-                        "enable-gtid first, or move it by position"));
+                                RefusalCode.NO_GTID,
+                                replica.key() + " replicates by file and position",
+                                "enable-gtid first, or move it by position")
+                        .because(Cause.GTID_INCOMPATIBLE.of(replica.key(), source.key())));
             case ORACLE_GTID ->
                 source.gtid().supportsOracleGtid()
                         ? Optional.empty()
                         : Optional.of(Refusal.of(
-                                RefusalCode.NO_GTID,
-                                source.key() + " has gtid_mode "
-                                        + (source.gtid().mode().isEmpty()
-                                                ? "OFF"
-                                                : source.gtid().mode())));
+                                        RefusalCode.NO_GTID,
+                                        source.key() + " has gtid_mode "
+                                                + (source.gtid().mode().isEmpty()
+                                                        ? "OFF"
+                                                        : source.gtid().mode()))
+                                .because(Cause.GTID_INCOMPATIBLE.of(replica.key(), source.key())));
             case MARIADB_GTID ->
                 source.version().isMariaDb()
                         ? Optional.empty()
                         : Optional.of(Refusal.of(
-                                RefusalCode.NO_GTID, source.key() + " is not MariaDB and has no MariaDB GTIDs"));
+                                        RefusalCode.NO_GTID, source.key() + " is not MariaDB and has no MariaDB GTIDs")
+                                .because(Cause.GTID_INCOMPATIBLE.of(replica.key(), source.key())));
         };
     }
 

@@ -5,6 +5,7 @@ import io.quorate.model.InstanceKey;
 import io.quorate.model.Member;
 import io.quorate.model.ReplicationChannel.Positioning;
 import io.quorate.model.Topology;
+import io.quorate.operations.plan.Cause;
 import io.quorate.operations.plan.Checked;
 import io.quorate.operations.plan.Concern;
 import io.quorate.operations.plan.Operation;
@@ -77,9 +78,10 @@ public record MakeCoPrimary(InstanceKey replica) implements Operation {
         return r.instance().isReadOnly()
                 ? Optional.empty()
                 : Optional.of(new Refusal(
-                        RefusalCode.WRONG_STATE,
-                        replica + " is writable",
-                        "run set-read-only on it first: only one co-primary may be writable"));
+                                RefusalCode.WRONG_STATE,
+                                replica + " is writable",
+                                "run set-read-only on it first: only one co-primary may be writable")
+                        .because(Cause.NOT_READ_ONLY.of(replica)));
     }
 
     /** One that never was a replica needs the account of the other one, which MariaDB does not tell by itself. */
@@ -103,8 +105,9 @@ public record MakeCoPrimary(InstanceKey replica) implements Operation {
             return Optional.empty();
         }
         if (above.get().equals(replica)) {
-            return Optional.of(Refusal.of(
-                    RefusalCode.WRONG_STATE, replica + " and " + primary.key() + " are co-primaries already"));
+            return Optional.of(
+                    Refusal.of(RefusalCode.WRONG_STATE, replica + " and " + primary.key() + " are co-primaries already")
+                            .because(Cause.ALREADY_CO_PRIMARY.of(replica, primary.key())));
         }
         Optional<Member> other = situation.member(above.get());
         boolean isRing = other.flatMap(m -> m.observation().above())
@@ -112,17 +115,19 @@ public record MakeCoPrimary(InstanceKey replica) implements Operation {
                 .orElse(false);
         if (!isRing) {
             return Optional.of(new Refusal(
-                    RefusalCode.WRONG_STATE,
-                    primary.key() + " replicates from " + above.get() + ": it is not a primary",
-                    "take-master swaps the two"));
+                            RefusalCode.WRONG_STATE,
+                            primary.key() + " replicates from " + above.get() + ": it is not a primary",
+                            "take-master swaps the two")
+                    .because(Cause.NOT_A_PRIMARY.of(primary.key())));
         }
         boolean isWritable =
                 other.flatMap(Member::instance).filter(i -> !i.isReadOnly()).isPresent();
         return isWritable
                 ? Optional.of(new Refusal(
-                        RefusalCode.WRONG_STATE,
-                        primary.key() + " is a co-primary of " + above.get() + ", which is writable",
-                        "set-read-only " + above.get() + " first"))
+                                RefusalCode.WRONG_STATE,
+                                primary.key() + " is a co-primary of " + above.get() + ", which is writable",
+                                "set-read-only " + above.get() + " first")
+                        .because(Cause.WRITABLE_CO_PRIMARY.of(primary.key(), above.get())))
                 : Optional.empty();
     }
 

@@ -73,6 +73,7 @@ public record MakeLocalSource(InstanceKey replica) implements Operation {
     private Planned advised(Refusal refusal) {
         return refusal.code() == RefusalCode.NO_GTID
                 ? new Refusal(refusal.code(), refusal.reason(), "take-master swaps the two by position")
+                        .because(refusal.causes())
                 : refusal;
     }
 

@@ -5,6 +5,7 @@ import io.quorate.model.InstanceKey;
 import io.quorate.model.Member;
 import io.quorate.model.Topology;
 import io.quorate.model.gtid.GtidSet;
+import io.quorate.operations.plan.Cause;
 import io.quorate.operations.plan.Concern;
 import io.quorate.operations.plan.Operation;
 import io.quorate.operations.plan.Plan;
@@ -64,15 +65,17 @@ public record MakePrimary(InstanceKey replica) implements Operation {
         Optional<Member> source = situation.member(r.source());
         if (source.map(Member::isLastCheckValid).orElse(false)) {
             return Optional.of(new Refusal(
-                    RefusalCode.WRONG_STATE,
-                    r.source() + " is reachable and is still the primary",
-                    "graceful-master-takeover replaces a running primary without loss"));
+                            RefusalCode.WRONG_STATE,
+                            r.source() + " is reachable and is still the primary",
+                            "graceful-master-takeover replaces a running primary without loss")
+                    .because(Cause.SOURCE_REACHABLE.of(r.source())));
         }
         return source.flatMap(Member::instance).filter(Instance::isReplica).isPresent()
                 ? Optional.of(new Refusal(
-                        RefusalCode.WRONG_STATE,
-                        r.source() + " is not the primary but a replica itself",
-                        "make-local-master takes over from it"))
+                                RefusalCode.WRONG_STATE,
+                                r.source() + " is not the primary but a replica itself",
+                                "make-local-master takes over from it")
+                        .because(Cause.SOURCE_IS_REPLICA.of(r.source())))
                 : Optional.empty();
     }
 
@@ -91,10 +94,11 @@ public record MakePrimary(InstanceKey replica) implements Operation {
                     .filter(theirs -> !own.get().contains(theirs));
             if (more.isPresent()) {
                 return Optional.of(new Refusal(
-                        RefusalCode.WRONG_STATE,
-                        sibling.key() + " has transactions that " + replica + " lacks: "
-                                + more.get().subtract(own.get()).toLine(),
-                        "make that one the primary, or use recover"));
+                                RefusalCode.WRONG_STATE,
+                                sibling.key() + " has transactions that " + replica + " lacks: "
+                                        + more.get().subtract(own.get()).toLine(),
+                                "make that one the primary, or use recover")
+                        .because(Cause.SIBLING_AHEAD.of(replica, sibling.key())));
             }
         }
         return Optional.empty();

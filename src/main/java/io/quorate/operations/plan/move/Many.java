@@ -2,6 +2,7 @@ package io.quorate.operations.plan.move;
 
 import io.quorate.model.Instance;
 import io.quorate.model.InstanceKey;
+import io.quorate.operations.plan.Cause;
 import io.quorate.operations.plan.Checked;
 import io.quorate.operations.plan.Plan;
 import io.quorate.operations.plan.Planned;
@@ -31,6 +32,7 @@ final class Many {
     private final List<String> risks = new ArrayList<>();
     private Prediction prediction = Prediction.SAME;
     private RefusalCode firstCode = RefusalCode.NOBODY;
+    private List<Cause.Detail> firstCauses = List.of();
 
     Many(Situation situation, InstanceKey below) {
         this.situation = situation;
@@ -89,6 +91,7 @@ final class Many {
     void leave(InstanceKey replica, Refusal why) {
         if (left.isEmpty()) {
             firstCode = why.code();
+            firstCauses = why.causes();
         }
         left.put(replica, why.sentence());
     }
@@ -124,7 +127,9 @@ final class Many {
             for (Map.Entry<InstanceKey, String> one : left.entrySet()) {
                 reasons.add(one.getKey() + ": " + one.getValue());
             }
-            return Refusal.of(firstCode, "none of them can be moved: " + String.join("; ", reasons));
+            return Refusal.of(firstCode, "none of them can be moved: " + String.join("; ", reasons))
+                    .because(Cause.NONE_MOVABLE.of(left.size()))
+                    .because(firstCauses);
         }
         return new Planned.Ready(strands.isEmpty() ? Plan.NOTHING : plan, prediction());
     }

@@ -3,6 +3,7 @@ package io.quorate.operations.plan.move;
 import io.quorate.model.Instance;
 import io.quorate.model.InstanceKey;
 import io.quorate.model.Member;
+import io.quorate.operations.plan.Cause;
 import io.quorate.operations.plan.Checked;
 import io.quorate.operations.plan.Correlate;
 import io.quorate.operations.plan.OperationPolicy;
@@ -52,18 +53,21 @@ record MatchMove(Replica replica, Instance source) {
         return situation.policy().pseudoGtid().markers().isConfigured()
                 ? Optional.empty()
                 : Optional.of(new Refusal(
-                        RefusalCode.NO_MARKERS,
-                        "PseudoGTIDPattern is empty: logs cannot be matched",
-                        "set AutoPseudoGTID to inject Pseudo-GTID entries, or PseudoGTIDPattern if you"
-                                + " inject them yourself"));
+                                RefusalCode.NO_MARKERS,
+                                "PseudoGTIDPattern is empty: logs cannot be matched",
+                                "set AutoPseudoGTID to inject Pseudo-GTID entries, or PseudoGTIDPattern if you"
+                                        + " inject them yourself")
+                        .because(Cause.NO_PSEUDO_GTID_PATTERN.of()));
     }
 
     private static Optional<Refusal> toBinlogServer(Instance source) {
         return source.isBinlogServer()
                 ? Optional.of(new Refusal(
-                        RefusalCode.CANNOT_REPLICATE,
-                        source.key() + " is a binlog server: it relays its source's binary log and has none of its own",
-                        "use relocate, which matches against its source"))
+                                RefusalCode.CANNOT_REPLICATE,
+                                source.key()
+                                        + " is a binlog server: it relays its source's binary log and has none of its own",
+                                "use relocate, which matches against its source")
+                        .because(Cause.MATCH_WITH_BINLOG_SERVER.of(source.key())))
                 : Optional.empty();
     }
 
@@ -73,9 +77,10 @@ record MatchMove(Replica replica, Instance source) {
                 .filter(member -> member.annotations().isInMaintenanceAt(situation.now()))
                 .flatMap(member -> member.annotations().maintenance())
                 .map(held -> new Refusal(
-                        RefusalCode.LOCKED,
-                        source + " is in maintenance by " + held.owner() + ": " + held.reason(),
-                        "wait for the maintenance to end, or run end-maintenance if it is stale"));
+                                RefusalCode.LOCKED,
+                                source + " is in maintenance by " + held.owner() + ": " + held.reason(),
+                                "wait for the maintenance to end, or run end-maintenance if it is stale")
+                        .because(Cause.TARGET_IN_MAINTENANCE.of(source)));
     }
 
     Strand strand(Situation situation, IfItFails ifItFails) {

@@ -2,6 +2,7 @@ package io.quorate.operations.plan.move;
 
 import io.quorate.model.InstanceKey;
 import io.quorate.model.Topology;
+import io.quorate.operations.plan.Cause;
 import io.quorate.operations.plan.Checked;
 import io.quorate.operations.plan.Concern;
 import io.quorate.operations.plan.Operation;
@@ -65,11 +66,14 @@ public record MoveBelow(InstanceKey replica, InstanceKey sibling) implements Ope
         return two.replica().source().equals(two.sibling().source())
                 ? Optional.empty()
                 : Optional.of(new Refusal(
-                        RefusalCode.WRONG_STATE,
-                        two.replica().key() + " replicates from "
-                                + two.replica().source() + ", " + two.sibling().key() + " from "
-                                + two.sibling().source() + ": they are not siblings",
-                        "use relocate, which tries the other methods"));
+                                RefusalCode.WRONG_STATE,
+                                two.replica().key() + " replicates from "
+                                        + two.replica().source() + ", "
+                                        + two.sibling().key() + " from "
+                                        + two.sibling().source() + ": they are not siblings",
+                                "use relocate, which tries the other methods")
+                        .because(Cause.NOT_SIBLINGS.of(
+                                two.replica().key(), two.sibling().key())));
     }
 
     private Planned plan(Two two, Situation situation) {

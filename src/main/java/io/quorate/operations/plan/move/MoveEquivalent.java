@@ -6,6 +6,7 @@ import io.quorate.model.InstanceKey;
 import io.quorate.model.Member;
 import io.quorate.model.ThreadState;
 import io.quorate.model.Topology;
+import io.quorate.operations.plan.Cause;
 import io.quorate.operations.plan.Checked;
 import io.quorate.operations.plan.Concern;
 import io.quorate.operations.plan.Equivalences.Place;
@@ -102,9 +103,11 @@ public record MoveEquivalent(InstanceKey replica, InstanceKey below) implements 
                 .findFirst()
                 .map(place -> Checked.of(new Found(r, place.at())))
                 .orElseGet(() -> Checked.refused(new Refusal(
-                        RefusalCode.TOO_COMPLEX,
-                        "no coordinates on " + below + " are known to be equivalent to " + executed + " on " + source,
-                        "use relocate, which tries the other methods")));
+                                RefusalCode.TOO_COMPLEX,
+                                "no coordinates on " + below + " are known to be equivalent to " + executed + " on "
+                                        + source,
+                                "use relocate, which tries the other methods")
+                        .because(Cause.NO_EQUIVALENT_COORDINATES.of(replica))));
     }
 
     private static boolean isStillThere(Place place, Instance target) {

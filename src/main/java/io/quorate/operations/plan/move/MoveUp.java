@@ -4,11 +4,13 @@ import io.quorate.model.Instance;
 import io.quorate.model.InstanceKey;
 import io.quorate.model.Member;
 import io.quorate.model.Topology;
+import io.quorate.operations.plan.Cause;
 import io.quorate.operations.plan.Checked;
 import io.quorate.operations.plan.Concern;
 import io.quorate.operations.plan.Operation;
 import io.quorate.operations.plan.Plan;
 import io.quorate.operations.plan.Planned;
+import io.quorate.operations.plan.Planned.Refusal;
 import io.quorate.operations.plan.Position;
 import io.quorate.operations.plan.Prediction;
 import io.quorate.operations.plan.RefusalCode;
@@ -79,9 +81,11 @@ public record MoveUp(InstanceKey replica) implements Operation {
                 .live(replica.source())
                 .then(m -> m.isReplica() || m.isGroupSecondary()
                         ? Replica.of(m)
-                        : Checked.refused(
-                                RefusalCode.NOT_A_REPLICA,
-                                m.key() + ", the source of " + replica.key() + ", is the primary and has no source"));
+                        : Checked.refused(Refusal.of(
+                                        RefusalCode.NOT_A_REPLICA,
+                                        m.key() + ", the source of " + replica.key()
+                                                + ", is the primary and has no source")
+                                .because(Cause.SOURCE_NOT_A_REPLICA.of(m.key()))));
     }
 
     private Planned plan(Three three, Situation situation) {

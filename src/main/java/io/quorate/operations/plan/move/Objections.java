@@ -2,10 +2,12 @@ package io.quorate.operations.plan.move;
 
 import io.quorate.model.Instance;
 import io.quorate.model.InstanceKey;
+import io.quorate.operations.plan.Cause;
 import io.quorate.operations.plan.GtidReach;
 import io.quorate.operations.plan.Planned.Refusal;
 import io.quorate.operations.plan.RefusalCode;
 import io.quorate.operations.plan.Replica;
+import io.quorate.operations.plan.ReplicationCompatibility.Reason;
 import io.quorate.operations.plan.Situation;
 import io.quorate.operations.plan.Step;
 import java.time.Duration;
@@ -24,32 +26,41 @@ final class Objections {
                 && replica.group().get().groupName().equals(source.group().get().groupName());
         return isOwn
                 ? Optional.of(Refusal.of(
-                        RefusalCode.RING,
-                        replica.key() + " and " + source.key() + " are members of the same replication group"))
+                                RefusalCode.RING,
+                                replica.key() + " and " + source.key() + " are members of the same replication group")
+                        .because(Cause.SAME_GROUP.of()))
                 : Optional.empty();
     }
 
     /** Nobody replicates from itself or from what is below it. */
     static Optional<Refusal> toRing(Situation situation, InstanceKey replica, InstanceKey source) {
         if (replica.equals(source)) {
-            return Optional.of(Refusal.of(RefusalCode.RING, replica + " cannot replicate from itself"));
+            return Optional.of(Refusal.of(RefusalCode.RING, replica + " cannot replicate from itself")
+                    .because(Cause.SAME_SERVER.of(replica)));
         }
         return situation.topology().isAncestor(replica, source)
                 ? Optional.of(new Refusal(
-                        RefusalCode.RING,
-                        source + " replicates from " + replica + ", directly or through others",
-                        "move " + source + " out of that subtree first"))
+                                RefusalCode.RING,
+                                source + " replicates from " + replica + ", directly or through others",
+                                "move " + source + " out of that subtree first")
+                        .because(Cause.DESCENDANT.of(source, replica)))
                 : Optional.empty();
     }
 
     /** Versions, logs, ids, filters, delays. */
     static Optional<Refusal> toPair(Situation situation, Instance replica, Instance source) {
-        List<String> reasons = situation.policy().compatibility().reasonsAgainst(replica, source);
+        List<Reason> reasons = situation.policy().compatibility().check(replica, source);
         return reasons.isEmpty()
                 ? Optional.empty()
                 : Optional.of(Refusal.of(
-                        RefusalCode.CANNOT_REPLICATE,
-                        replica.key() + " cannot replicate from " + source.key() + ": " + String.join("; ", reasons)));
+                                RefusalCode.CANNOT_REPLICATE,
+                                replica.key() + " cannot replicate from " + source.key() + ": "
+                                        + String.join(
+                                                "; ",
+                                                reasons.stream()
+                                                        .map(Reason::text)
+                                                        .toList()))
+                        .because(reasons.stream().map(Reason::detail).toList()));
     }
 
     /** What the source threw away is missed only by a replica that has not executed it. */
@@ -60,18 +71,20 @@ final class Objections {
                 .flatMap(executed -> GtidReach.reasonAgainst(
                         replica.key(), executed, source.key(), source.gtid().purged()))
                 .map(reason -> new Refusal(
-                        RefusalCode.PURGED,
-                        reason,
-                        "choose a source that still has them, or restore " + replica.key() + " from a backup"));
+                                RefusalCode.PURGED,
+                                reason,
+                                "choose a source that still has them, or restore " + replica.key() + " from a backup")
+                        .because(Cause.PURGED_GTIDS.of(source.key(), replica.key())));
     }
 
     /** A replica that goes by GTID is not moved in a way that would make it give that up. */
     static Optional<Refusal> toLosingGtid(Replica replica, InstanceKey source) {
         return replica.channel().usesGtid()
                 ? Optional.of(new Refusal(
-                        RefusalCode.NO_GTID,
-                        replica.key() + " replicates by GTID, and " + source + " has no compatible GTIDs",
-                        "run disable-gtid first to replicate by file and position"))
+                                RefusalCode.NO_GTID,
+                                replica.key() + " replicates by GTID, and " + source + " has no compatible GTIDs",
+                                "run disable-gtid first to replicate by file and position")
+                        .because(Cause.GTID_INCOMPATIBLE.of(replica.key(), source)))
                 : Optional.empty();
     }
 
@@ -94,11 +107,12 @@ final class Objections {
         if (replica.running().filter(Step.Threads.BOTH::equals).isEmpty()
                 || !replica.channel().isReplicating()) {
             return Optional.of(new Refusal(
-                    RefusalCode.WRONG_STATE,
-                    replica.key() + " does not replicate: its I/O thread is "
-                            + replica.channel().ioThread() + ", its SQL thread "
-                            + replica.channel().sqlThread(),
-                    "a move by position needs both to run"));
+                            RefusalCode.WRONG_STATE,
+                            replica.key() + " does not replicate: its I/O thread is "
+                                    + replica.channel().ioThread() + ", its SQL thread "
+                                    + replica.channel().sqlThread(),
+                            "a move by position needs both to run")
+                    .because(Cause.NOT_REPLICATING.of(replica.key())));
         }
         Duration limit = situation.policy().thresholds().maintenanceLag();
         Duration delay = replica.channel().configuredDelay();
@@ -107,11 +121,14 @@ final class Objections {
                 .fold(
                         lag -> lag.minus(delay).compareTo(limit) > 0
                                 ? Optional.of(Refusal.of(
-                                        RefusalCode.LAGS,
-                                        replica.key() + " lags " + lag.toSeconds() + " s; a move by position allows "
-                                                + limit.toSeconds()
-                                                + " s (ReasonableMaintenanceReplicationLagSeconds)"))
+                                                RefusalCode.LAGS,
+                                                replica.key() + " lags " + lag.toSeconds()
+                                                        + " s; a move by position allows "
+                                                        + limit.toSeconds()
+                                                        + " s (ReasonableMaintenanceReplicationLagSeconds)")
+                                        .because(Cause.LAG_TOO_HIGH.of(replica.key())))
                                 : Optional.<Refusal>empty(),
-                        () -> Optional.of(Refusal.of(RefusalCode.LAGS, "the lag of " + replica.key() + " is unknown")));
+                        () -> Optional.of(Refusal.of(RefusalCode.LAGS, "the lag of " + replica.key() + " is unknown")
+                                .because(Cause.LAG_UNKNOWN.of(replica.key()))));
     }
 }

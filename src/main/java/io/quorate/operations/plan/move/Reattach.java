@@ -1,6 +1,7 @@
 package io.quorate.operations.plan.move;
 
 import io.quorate.model.InstanceKey;
+import io.quorate.operations.plan.Cause;
 import io.quorate.operations.plan.Operation;
 import io.quorate.operations.plan.Plan;
 import io.quorate.operations.plan.Planned;
@@ -50,8 +51,9 @@ public record Reattach(InstanceKey replica) implements Operation {
                 .unless(r -> r.source().isDetached()
                         ? Optional.empty()
                         : Optional.of(Refusal.of(
-                                RefusalCode.WRONG_STATE,
-                                replica + " is not detached: it replicates from " + r.source())))
+                                        RefusalCode.WRONG_STATE,
+                                        replica + " is not detached: it replicates from " + r.source())
+                                .because(Cause.NOT_DETACHED.of(replica))))
                 .plan(this::ready);
     }
 

@@ -6,6 +6,7 @@ import io.quorate.model.InstanceKey;
 import io.quorate.model.Member;
 import io.quorate.model.Topology;
 import io.quorate.model.gtid.GtidSet;
+import io.quorate.operations.plan.Cause;
 import io.quorate.operations.plan.Checked;
 import io.quorate.operations.plan.Concern;
 import io.quorate.operations.plan.Operation;
@@ -63,13 +64,16 @@ public record Regroup(InstanceKey source) implements Operation {
 
     private Checked<Instance> chosen(Situation situation) {
         if (situation.replicasOf(source).isEmpty()) {
-            return Checked.refused(RefusalCode.NOBODY, source + " has no replicas");
+            return Checked.refused(
+                    Refusal.of(RefusalCode.NOBODY, source + " has no replicas").because(Cause.NO_REPLICAS.of(source)));
         }
         Optional<Instance> best =
                 situation.policy().ranking().rank(situation.topology(), source).bestWithoutCatchUp();
         return best.map(Checked::of)
-                .orElseGet(() -> Checked.refused(
-                        RefusalCode.NOBODY, "none of the replicas of " + source + " can be a source for the others"));
+                .orElseGet(() -> Checked.refused(Refusal.of(
+                                RefusalCode.NOBODY,
+                                "none of the replicas of " + source + " can be a source for the others")
+                        .because(Cause.NO_CANDIDATE.of())));
     }
 
     private Planned plan(Instance chosen, Situation situation, Means means) {

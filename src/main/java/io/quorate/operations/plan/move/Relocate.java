@@ -2,6 +2,7 @@ package io.quorate.operations.plan.move;
 
 import io.quorate.model.InstanceKey;
 import io.quorate.model.Topology;
+import io.quorate.operations.plan.Cause;
 import io.quorate.operations.plan.Checked;
 import io.quorate.operations.plan.Concern;
 import io.quorate.operations.plan.Operation;
@@ -73,10 +74,11 @@ public record Relocate(InstanceKey replica, InstanceKey below) implements Operat
 
     private Refusal tooComplex(Replica r) {
         return new Refusal(
-                RefusalCode.TOO_COMPLEX,
-                replica + " replicates by file and position from " + r.source() + ", and " + below
-                        + " is neither its sibling nor its source's source: the matching binlog"
-                        + " coordinates are unknown",
-                "move it step by step, or enable-gtid");
+                        RefusalCode.TOO_COMPLEX,
+                        replica + " replicates by file and position from " + r.source() + ", and " + below
+                                + " is neither its sibling nor its source's source: the matching binlog"
+                                + " coordinates are unknown",
+                        "move it step by step, or enable-gtid")
+                .because(Cause.NO_MOVE_METHOD.of(replica, below));
     }
 }

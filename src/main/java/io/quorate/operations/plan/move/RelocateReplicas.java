@@ -4,6 +4,7 @@ import io.quorate.model.Instance;
 import io.quorate.model.InstanceKey;
 import io.quorate.model.Member;
 import io.quorate.model.Topology;
+import io.quorate.operations.plan.Cause;
 import io.quorate.operations.plan.Checked;
 import io.quorate.operations.plan.Concern;
 import io.quorate.operations.plan.Operation;
@@ -92,11 +93,12 @@ public record RelocateReplicas(InstanceKey source, InstanceKey below, String pat
             many.leave(
                     replica.key(),
                     new Refusal(
-                            RefusalCode.TOO_COMPLEX,
-                            "it replicates by file and position",
-                            method.isPresent() && !isStuck(method.get(), situation)
-                                    ? "relocate it separately, which stops replication on " + below
-                                    : "enable-gtid, or move it step by step"));
+                                    RefusalCode.TOO_COMPLEX,
+                                    "it replicates by file and position",
+                                    method.isPresent() && !isStuck(method.get(), situation)
+                                            ? "relocate it separately, which stops replication on " + below
+                                            : "enable-gtid, or move it step by step")
+                            .because(Cause.NO_MOVE_METHOD.of("replicas of " + source, below)));
         }
     }
 }

@@ -3,6 +3,7 @@ package io.quorate.operations.plan.move;
 import io.quorate.model.Instance;
 import io.quorate.model.InstanceKey;
 import io.quorate.model.Topology;
+import io.quorate.operations.plan.Cause;
 import io.quorate.operations.plan.Checked;
 import io.quorate.operations.plan.Concern;
 import io.quorate.operations.plan.Operation;
@@ -102,8 +103,9 @@ public record Repoint(InstanceKey replica, Optional<InstanceKey> below) implemen
                                 .compareTo(replica.channel().executedCoordinates())
                         < 0;
         return isBehind
-                ? Optional.of(
-                        Refusal.of(RefusalCode.CANNOT_REPLICATE, pair.source().key() + " is behind " + replica.key()))
+                ? Optional.of(Refusal.of(
+                                RefusalCode.CANNOT_REPLICATE, pair.source().key() + " is behind " + replica.key())
+                        .because(Cause.BINLOG_SERVER_BEHIND.of(pair.source().key())))
                 : Optional.empty();
     }
 

@@ -4,6 +4,7 @@ import io.quorate.model.Instance;
 import io.quorate.model.InstanceKey;
 import io.quorate.model.Member;
 import io.quorate.model.Topology;
+import io.quorate.operations.plan.Cause;
 import io.quorate.operations.plan.Checked;
 import io.quorate.operations.plan.Concern;
 import io.quorate.operations.plan.Operation;
@@ -79,8 +80,9 @@ public record TakeSource(InstanceKey replica) implements Operation {
     private static Optional<Refusal> toRing(Three t) {
         return t.source().source().equals(t.replica().key())
                 ? Optional.of(Refusal.of(
-                        RefusalCode.RING,
-                        t.replica().key() + " and " + t.source().key() + " replicate from each other"))
+                                RefusalCode.RING,
+                                t.replica().key() + " and " + t.source().key() + " replicate from each other")
+                        .because(Cause.SOURCE_IS_CO_PRIMARY.of(t.source().key())))
                 : Optional.empty();
     }
 

@@ -2,6 +2,7 @@ package io.quorate.operations.plan.server;
 
 import io.quorate.model.InstanceKey;
 import io.quorate.model.ThreadState;
+import io.quorate.operations.plan.Cause;
 import io.quorate.operations.plan.OnOneServer;
 import io.quorate.operations.plan.Operation;
 import io.quorate.operations.plan.Planned;
@@ -35,10 +36,15 @@ public record DelayReplication(InstanceKey key, Duration delay) implements Opera
     }
 
     @Override
+    public boolean isAllowedInMaintenance() {
+        return true;
+    }
+
+    @Override
     public Planned plan(Situation situation) {
         if (delay.isNegative()) {
-            return Planned.Refusal.of(
-                    RefusalCode.BAD_ARGUMENT, "A delay of " + delay.toSeconds() + " s: use 0 or more");
+            return Planned.Refusal.of(RefusalCode.BAD_ARGUMENT, "A delay of " + delay.toSeconds() + " s: use 0 or more")
+                    .because(Cause.NEGATIVE_DELAY.of(delay.toSeconds()));
         }
         return situation.replica(key).plan(this::delay);
     }

@@ -29,6 +29,11 @@ public record EndQuery(InstanceKey key, long connectionId) implements Operation 
     }
 
     @Override
+    public boolean isAllowedInMaintenance() {
+        return true;
+    }
+
+    @Override
     public Planned plan(Situation situation) {
         if (connectionId <= 0) {
             return Planned.Refusal.of(

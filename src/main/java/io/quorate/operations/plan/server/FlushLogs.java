@@ -37,6 +37,11 @@ public record FlushLogs(InstanceKey key, int times) implements Operation {
     }
 
     @Override
+    public boolean isAllowedInMaintenance() {
+        return true;
+    }
+
+    @Override
     public Planned plan(Situation situation) {
         if (times < 0 || times > MOST) {
             return Planned.Refusal.of(

@@ -3,6 +3,7 @@ package io.quorate.operations.plan.server;
 import io.quorate.model.BinlogCoordinates;
 import io.quorate.model.Instance;
 import io.quorate.model.InstanceKey;
+import io.quorate.operations.plan.Cause;
 import io.quorate.operations.plan.Operation;
 import io.quorate.operations.plan.Planned;
 import io.quorate.operations.plan.RefusalCode;
@@ -32,6 +33,11 @@ public record FlushLogsUntil(InstanceKey key, String file) implements Operation 
     }
 
     @Override
+    public boolean isAllowedInMaintenance() {
+        return true;
+    }
+
+    @Override
     public Planned plan(Situation situation) {
         return situation.live(key).then(BinaryLogChecks::logging).plan(instance -> flush(instance, situation));
     }
@@ -43,8 +49,9 @@ public record FlushLogsUntil(InstanceKey key, String file) implements Operation 
         long times = wanted.number() - written.number();
         if (!isToCome || times > Integer.MAX_VALUE) {
             return Planned.Refusal.of(
-                    RefusalCode.BAD_ARGUMENT,
-                    "'" + file + "' is not a later binary log of " + key + ", which writes " + written.file());
+                            RefusalCode.BAD_ARGUMENT,
+                            "'" + file + "' is not a later binary log of " + key + ", which writes " + written.file())
+                    .because(Cause.EARLIER_BINARY_LOG.of(file));
         }
         return new FlushLogs(key, (int) times).plan(situation);
     }

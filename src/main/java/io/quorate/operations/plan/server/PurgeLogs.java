@@ -4,6 +4,7 @@ import io.quorate.model.Instance;
 import io.quorate.model.InstanceKey;
 import io.quorate.model.Member;
 import io.quorate.model.Topology;
+import io.quorate.operations.plan.Cause;
 import io.quorate.operations.plan.Concern;
 import io.quorate.operations.plan.OnOneServer;
 import io.quorate.operations.plan.Operation;
@@ -56,6 +57,11 @@ public record PurgeLogs(InstanceKey key, Optional<String> file, boolean isForced
     }
 
     @Override
+    public boolean isAllowedInMaintenance() {
+        return true;
+    }
+
+    @Override
     public Planned plan(Situation situation) {
         return situation
                 .live(key)
@@ -74,9 +80,10 @@ public record PurgeLogs(InstanceKey key, Optional<String> file, boolean isForced
                 .flatMap(replica -> BinaryLogChecks.stillNeeded(replica, key, upTo).stream())
                 .findFirst()
                 .map(reason -> new Refusal(
-                        RefusalCode.WRONG_STATE,
-                        "The binary logs of " + key + " before " + upTo + " may still be needed: " + reason,
-                        "name an older file, or force it: --force, or force=true in a request"));
+                                RefusalCode.WRONG_STATE,
+                                "The binary logs of " + key + " before " + upTo + " may still be needed: " + reason,
+                                "name an older file, or force it: --force, or force=true in a request")
+                        .because(Cause.BINARY_LOGS_NEEDED.of(key)));
     }
 
     private Planned purge(Instance instance, Situation situation) {

@@ -1,6 +1,7 @@
 package io.quorate.operations.plan.server;
 
 import io.quorate.model.InstanceKey;
+import io.quorate.operations.plan.Cause;
 import io.quorate.operations.plan.OnOneServer;
 import io.quorate.operations.plan.Operation;
 import io.quorate.operations.plan.Planned;
@@ -32,6 +33,11 @@ public record RenewAccount(InstanceKey key) implements Operation {
     }
 
     @Override
+    public boolean isAllowedInMaintenance() {
+        return true;
+    }
+
+    @Override
     public Planned plan(Situation situation) {
         return situation.replica(key).unless(this::running).plan(this::renew);
     }
@@ -39,7 +45,10 @@ public record RenewAccount(InstanceKey key) implements Operation {
     private Optional<Refusal> running(Replica replica) {
         return replica.running()
                 .map(threads -> new Refusal(
-                        RefusalCode.WRONG_STATE, "Replication runs on " + key, "stop it first with stop-replica"));
+                                RefusalCode.WRONG_STATE,
+                                "Replication runs on " + key,
+                                "stop it first with stop-replica")
+                        .because(Cause.REPLICATION_RUNNING.of(key)));
     }
 
     private Planned renew(Replica replica) {

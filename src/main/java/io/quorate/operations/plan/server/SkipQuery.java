@@ -2,6 +2,7 @@ package io.quorate.operations.plan.server;
 
 import io.quorate.model.InstanceKey;
 import io.quorate.model.ThreadState;
+import io.quorate.operations.plan.Cause;
 import io.quorate.operations.plan.OnOneServer;
 import io.quorate.operations.plan.Operation;
 import io.quorate.operations.plan.Planned;
@@ -38,21 +39,28 @@ public record SkipQuery(InstanceKey key) implements Operation {
     }
 
     @Override
+    public boolean isAllowedInMaintenance() {
+        return true;
+    }
+
+    @Override
     public Planned plan(Situation situation) {
         return situation.replica(key).unless(this::nothingFails).plan(replica -> skip(replica, situation));
     }
 
     private Optional<Refusal> nothingFails(Replica replica) {
         if (replica.channel().sqlThread().isRunning()) {
-            return Optional.of(Refusal.of(
-                    RefusalCode.WRONG_STATE, "The SQL thread of " + key + " runs: there is nothing to skip"));
+            return Optional.of(
+                    Refusal.of(RefusalCode.WRONG_STATE, "The SQL thread of " + key + " runs: there is nothing to skip")
+                            .because(Cause.SQL_THREAD_RUNNING.of(key)));
         }
         return replica.channel().sqlError().isPresent()
                 ? Optional.empty()
                 : Optional.of(new Refusal(
-                        RefusalCode.WRONG_STATE,
-                        "The SQL thread of " + key + " was stopped without an error: there is nothing to skip",
-                        "start it with start-replica"));
+                                RefusalCode.WRONG_STATE,
+                                "The SQL thread of " + key + " was stopped without an error: there is nothing to skip",
+                                "start it with start-replica")
+                        .because(Cause.NO_SQL_ERROR.of(key)));
     }
 
     /** MariaDB wants both threads stopped for that. Only the I/O thread that ran runs afterwards. */

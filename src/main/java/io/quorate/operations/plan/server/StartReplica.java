@@ -42,6 +42,11 @@ public record StartReplica(InstanceKey key, boolean isRestart) implements Operat
     }
 
     @Override
+    public boolean isAllowedInMaintenance() {
+        return true;
+    }
+
+    @Override
     public Planned plan(Situation situation) {
         return situation.replica(key).plan(replica -> start(replica, situation));
     }

@@ -27,6 +27,11 @@ public record StopReplica(InstanceKey key) implements Operation {
     }
 
     @Override
+    public boolean isAllowedInMaintenance() {
+        return true;
+    }
+
+    @Override
     public Planned plan(Situation situation) {
         return situation.replica(key).plan(StopReplica::stop);
     }

@@ -42,6 +42,11 @@ public record StopReplicaNicely(InstanceKey key, Duration limit) implements Oper
     }
 
     @Override
+    public boolean isAllowedInMaintenance() {
+        return true;
+    }
+
+    @Override
     public Planned plan(Situation situation) {
         return situation.replica(key).unless(this::brokenDown).plan(this::stop);
     }

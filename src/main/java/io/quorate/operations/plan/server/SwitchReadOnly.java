@@ -36,6 +36,11 @@ public record SwitchReadOnly(InstanceKey key, boolean readOnly) implements Opera
     }
 
     @Override
+    public boolean isAllowedInMaintenance() {
+        return true;
+    }
+
+    @Override
     public Planned plan(Situation situation) {
         // A group closes its secondaries by itself; one that took writes would have rows that no other member has.
         return situation

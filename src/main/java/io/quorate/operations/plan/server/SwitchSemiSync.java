@@ -38,6 +38,11 @@ public record SwitchSemiSync(InstanceKey key, Side side, boolean on) implements 
     }
 
     @Override
+    public boolean isAllowedInMaintenance() {
+        return true;
+    }
+
+    @Override
     public Planned plan(Situation situation) {
         return situation.live(key).plan(this::change);
     }

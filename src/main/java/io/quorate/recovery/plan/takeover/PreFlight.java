@@ -7,8 +7,11 @@ import io.quorate.model.Instance;
 import io.quorate.model.InstanceKey;
 import io.quorate.model.Member;
 import io.quorate.model.SemiSync;
+import io.quorate.operations.plan.Cause;
 import io.quorate.operations.plan.Planned.Refusal;
 import io.quorate.operations.plan.RefusalCode;
+import io.quorate.recovery.plan.Objection;
+import io.quorate.recovery.plan.Objection.Topic;
 import io.quorate.recovery.plan.PlannedChoice;
 import java.time.Duration;
 import java.time.temporal.ChronoUnit;
@@ -40,9 +43,10 @@ final class PreFlight {
         this.primary = pair.oldPrimary();
         this.target = pair.newPrimary();
         checkWhoElseActs();
-        checkTarget();
+        PlannedChoice choice = new PlannedChoice(look.topology(), primary.key(), policy.recovery());
+        checkTarget(choice);
         checkLag();
-        checkThePairTurned();
+        checkThePairTurned(choice.forbidding(target.key()));
         checkAccount();
         checkSemiSync();
         look.busy().forEach(this::checkClient);
@@ -84,24 +88,29 @@ final class PreFlight {
                 || member.observation().above().map(primary.key()::equals).orElse(false);
     }
 
-    private void checkTarget() {
-        PlannedChoice choice = new PlannedChoice(look.topology(), primary.key(), policy.recovery());
-        choice.forbidding(target.key())
-                .forEach(why -> obstacle(
-                        RefusalCode.CANNOT_REPLICATE,
-                        target.key() + " may not be promoted: " + why,
-                        "choose another target"));
+    private void checkTarget(PlannedChoice choice) {
+        for (Objection why : choice.forbidding(target.key())) {
+            Refusal refusal = new Refusal(
+                    RefusalCode.CANNOT_REPLICATE,
+                    target.key() + " may not be promoted: " + why.reason(),
+                    "choose another target");
+            obstacles.add(
+                    why.topic() == Topic.PROMOTION_RULE
+                            ? refusal.because(Cause.TARGET_BANNED.of(target.key()))
+                            : refusal);
+        }
         choice.discouraging(target.key()).stream()
-                .filter(why -> target.configuredDelay().isZero() || !why.contains("has a configured delay"))
-                .filter(why -> !target.gtid().hasErrant() || !why.contains("errant"))
-                .forEach(why -> notes.add(target.key() + " is accepted although " + why));
+                .filter(why -> target.configuredDelay().isZero() || why.topic() != Topic.DELAY)
+                .filter(why -> !target.gtid().hasErrant() || why.topic() != Topic.ERRANT_TRANSACTIONS)
+                .forEach(why -> notes.add(target.key() + " is accepted although " + why.reason()));
         if (!pair.link().isReplicating()) {
-            obstacle(
-                    RefusalCode.WRONG_STATE,
-                    target.key() + " does not replicate: I/O thread "
-                            + pair.link().ioThread() + ", SQL thread "
-                            + pair.link().sqlThread(),
-                    "run start-replica on it");
+            obstacles.add(new Refusal(
+                            RefusalCode.WRONG_STATE,
+                            target.key() + " does not replicate: I/O thread "
+                                    + pair.link().ioThread() + ", SQL thread "
+                                    + pair.link().sqlThread(),
+                            "run start-replica on it")
+                    .because(Cause.TARGET_LAGS.of(target.key())));
         }
 
         if (Stream.of(primary, target).anyMatch(i -> i.group().isPresent())) {
@@ -128,21 +137,22 @@ final class PreFlight {
                     target.key() + " has a configured delay of " + delay.toSeconds() + " s",
                     "set the delay to 0 with delay-replication first");
         } else if (pair.link().isReplicating() && !pair.target().lagsAtMost(limit)) {
-            obstacle(
-                    RefusalCode.LAGS,
-                    target.key() + " lags by " + target.lag() + ", at most " + limit.toSeconds()
-                            + " s are accepted (ReasonableMaintenanceReplicationLagSeconds)",
-                    "wait until it has caught up");
+            obstacles.add(new Refusal(
+                            RefusalCode.LAGS,
+                            target.key() + " lags by " + target.lag() + ", at most " + limit.toSeconds()
+                                    + " s are accepted (ReasonableMaintenanceReplicationLagSeconds)",
+                            "wait until it has caught up")
+                    .because(Cause.TARGET_LAGS.of(target.key())));
         }
     }
 
     /** The old primary has to follow the new one: versions, logs, ids. */
-    private void checkThePairTurned() {
-        policy.recovery().compatibility().reasonsAgainst(primary, target).stream()
-                .filter(why -> !isTold(why))
+    private void checkThePairTurned(List<Objection> reported) {
+        policy.recovery().compatibility().check(primary, target).stream()
+                .filter(why -> !isReported(why.detail().cause(), reported))
                 .forEach(why -> obstacle(
                         RefusalCode.CANNOT_REPLICATE,
-                        primary.key() + " could not replicate from " + target.key() + ": " + why,
+                        primary.key() + " could not replicate from " + target.key() + ": " + why.text(),
                         "choose another target"));
         if (target.gtid().hasErrant()) {
             notes.add(target.key() + " has errant transactions that would replicate to all other servers: "
@@ -154,9 +164,9 @@ final class PreFlight {
     }
 
     /** What keeps a replica from being promoted often keeps others from following it, too. */
-    private boolean isTold(String why) {
-        String ofIt = why.replace(target.key() + " ", "it ");
-        return obstacles.stream().map(Refusal::reason).anyMatch(told -> told.endsWith(why) || told.endsWith(ofIt));
+    private static boolean isReported(Cause cause, List<Objection> reported) {
+        return (cause == Cause.NO_BINARY_LOG || cause == Cause.NO_REPLICA_UPDATES)
+                && reported.stream().anyMatch(why -> why.topic() == Topic.BINARY_LOG);
     }
 
     private void checkAccount() {

@@ -4,6 +4,7 @@ import io.quorate.model.Instance;
 import io.quorate.model.InstanceKey;
 import io.quorate.model.Member;
 import io.quorate.model.SemiSync;
+import io.quorate.operations.plan.Cause;
 import io.quorate.operations.plan.Plan;
 import io.quorate.operations.plan.Planned.Refusal;
 import io.quorate.operations.plan.Prediction;
@@ -89,10 +90,14 @@ final class Siblings {
         left.put(sibling.key(), refusal.sentence());
         if (!sibling.isSetAsideAt(situation.now())) {
             obstacles.add(new Refusal(
-                    refusal.code() == RefusalCode.TOO_COMPLEX ? RefusalCode.TOO_COMPLEX : RefusalCode.CANNOT_REPLICATE,
-                    sibling.key() + " cannot be placed below " + pair.target().key() + ": " + refusal.reason(),
-                    (refusal.remedy().isEmpty() ? "" : refusal.remedy() + ", or ")
-                            + "run begin-downtime on it to leave it behind"));
+                            refusal.code() == RefusalCode.TOO_COMPLEX
+                                    ? RefusalCode.TOO_COMPLEX
+                                    : RefusalCode.CANNOT_REPLICATE,
+                            sibling.key() + " cannot be placed below "
+                                    + pair.target().key() + ": " + refusal.reason(),
+                            (refusal.remedy().isEmpty() ? "" : refusal.remedy() + ", or ")
+                                    + "run begin-downtime on it to leave it behind")
+                    .because(Cause.SIBLING_NOT_MOVABLE.of(pair.target().key())));
         }
     }
 

@@ -4,6 +4,7 @@ import io.quorate.model.Instance;
 import io.quorate.model.InstanceKey;
 import io.quorate.model.Member;
 import io.quorate.model.Topology;
+import io.quorate.operations.plan.Cause;
 import io.quorate.operations.plan.Checked;
 import io.quorate.operations.plan.Planned.Refusal;
 import io.quorate.operations.plan.RefusalCode;
@@ -37,10 +38,11 @@ public final class TakeoverPlanner {
         }
         String found = heads.stream().map(m -> m.key().toString()).collect(Collectors.joining(", "));
         return Checked.refused(new Refusal(
-                RefusalCode.WRONG_STATE,
-                "Cannot deduce the master of cluster " + topology.name() + ": found " + heads.size() + " masters"
-                        + (heads.isEmpty() ? "" : ": " + found),
-                "a cluster with one primary is needed"));
+                        RefusalCode.WRONG_STATE,
+                        "Cannot deduce the master of cluster " + topology.name() + ": found " + heads.size()
+                                + " masters" + (heads.isEmpty() ? "" : ": " + found),
+                        "a cluster with one primary is needed")
+                .because(Cause.NO_SINGLE_PRIMARY.of(topology.name())));
     }
 
     /** The two that would change places. */
@@ -83,7 +85,8 @@ public final class TakeoverPlanner {
         List<InstanceKey> replicas =
                 topology.replicasOf(primary).stream().map(Member::key).toList();
         if (replicas.isEmpty()) {
-            return Checked.refused(RefusalCode.NOBODY, "Master " + primary + " has no replicas");
+            return Checked.refused(Refusal.of(RefusalCode.NOBODY, "Master " + primary + " has no replicas")
+                    .because(Cause.PRIMARY_WITHOUT_REPLICAS.of(primary)));
         }
         Checked<Chosen> chosen;
         if (request.designated().isPresent()) {
@@ -109,8 +112,9 @@ public final class TakeoverPlanner {
 
     private static Checked<Chosen> designated(InstanceKey wanted, InstanceKey primary, List<InstanceKey> replicas) {
         if (wanted.equals(primary)) {
-            return Checked.refused(new Refusal(
-                    RefusalCode.BAD_ARGUMENT, wanted + " is the primary already", "name one of " + replicas));
+            return Checked.refused(
+                    new Refusal(RefusalCode.BAD_ARGUMENT, wanted + " is the primary already", "name one of " + replicas)
+                            .because(Cause.TARGET_NOT_DIRECT.of(wanted)));
         }
         return replicas.contains(wanted)
                 ? Checked.of(new Chosen(wanted, "an operator requested " + wanted))
@@ -126,12 +130,13 @@ public final class TakeoverPlanner {
         return choice.best()
                 .map(key -> Checked.of(new Chosen(key, key + " is the best replica by promotion rule and location")))
                 .orElseGet(() -> Checked.refused(new Refusal(
-                        RefusalCode.NOBODY,
-                        "no replica of " + primary + " may be promoted: "
-                                + choice.refused().stream()
-                                        .map(CandidateVerdict::describe)
-                                        .collect(Collectors.joining("; ")),
-                        "name a target explicitly to override the optional checks")));
+                                RefusalCode.NOBODY,
+                                "no replica of " + primary + " may be promoted: "
+                                        + choice.refused().stream()
+                                                .map(CandidateVerdict::describe)
+                                                .collect(Collectors.joining("; ")),
+                                "name a target explicitly to override the optional checks")
+                        .because(Cause.NO_TAKEOVER_CANDIDATE.of(primary))));
     }
 
     /** The plan, from what was seen of the two since they were chosen. */

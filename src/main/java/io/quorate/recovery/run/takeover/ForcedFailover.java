@@ -6,6 +6,7 @@ import io.quorate.model.InstanceKey;
 import io.quorate.model.Member;
 import io.quorate.model.RecoveryKind;
 import io.quorate.operations.executor.PlanPreview;
+import io.quorate.operations.plan.Cause;
 import io.quorate.operations.plan.Checked;
 import io.quorate.operations.plan.Plan;
 import io.quorate.operations.plan.Planned.Refusal;
@@ -54,9 +55,10 @@ final class ForcedFailover {
         boolean isReadOnly = head.instance().map(Instance::isReadOnly).orElse(false);
         return order.command().equals(TAKEOVER) && isReadOnly
                 ? Optional.of(new Refusal(
-                        RefusalCode.WRONG_STATE,
-                        "Cannot deduce cluster master: " + head.key() + " is read-only",
-                        "use force-master-failover"))
+                                RefusalCode.WRONG_STATE,
+                                "Cannot deduce cluster master: " + head.key() + " is read-only",
+                                "use force-master-failover")
+                        .because(Cause.NO_SINGLE_PRIMARY.of(order.known().name())))
                 : Optional.empty();
     }
 
@@ -65,9 +67,11 @@ final class ForcedFailover {
                 .filter(wanted -> order.known().replicasOf(head.key()).stream()
                         .noneMatch(m -> m.key().equals(wanted)))
                 .map(wanted -> new Refusal(
-                        RefusalCode.BAD_ARGUMENT,
-                        "Invalid designated instance: " + wanted + " must be directly replicating from " + head.key(),
-                        "name one of its replicas"));
+                                RefusalCode.BAD_ARGUMENT,
+                                "Invalid designated instance: " + wanted + " must be directly replicating from "
+                                        + head.key(),
+                                "name one of its replicas")
+                        .because(Cause.FORCED_TARGET_NOT_DIRECT.of(head.key())));
     }
 
     /** What can be said at once: a refusal or a preview; empty when it is to be carried out. */
@@ -144,6 +148,7 @@ final class ForcedFailover {
         return ended instanceof Ended.BrokenOff off
                 ? new TakeoverReport.BrokenOff(off.uid(), off.reason())
                 : new TakeoverReport.Refused(
-                        List.of(Refusal.of(RefusalCode.WRONG_STATE, ((Ended.NotAttempted) ended).reason())));
+                        List.of(Refusal.of(RefusalCode.WRONG_STATE, ((Ended.NotAttempted) ended).reason())
+                                .because(Cause.RECOVERY_NOT_ATTEMPTED.of())));
     }
 }

@@ -83,7 +83,7 @@ class AuditLogRoutesTest {
         assertThat(audit("").get(0).get("AuditInstanceKey").get("Hostname").asText())
                 .isEqualTo("nobody");
         assertThat(audit("").get(0).get("Message").asText())
-                .isEqualTo("failed: Cannot forget nobody:3306: it is not known");
+                .isEqualTo("failed: ForgetInstance(): instance nobody:3306 not found; Cannot forget nobody:3306: it is not known");
     }
 
     @Test
@@ -143,6 +143,6 @@ class AuditLogRoutesTest {
         TestNode.Seen seen = node.get("/api/audit/instance/db1/x");
         assertThat(seen.status()).isEqualTo(500);
         assertThat(seen.json().get("Message").asText())
-                .isEqualTo("Invalid port: 'x' is not a number between 0 and 65535");
+                .isEqualTo("Invalid port: x is not a number between 0 and 65535");
     }
 }

@@ -357,7 +357,7 @@ class RecoveryTest {
         assertThat(incident.recover(again))
                 .isInstanceOfSatisfying(
                         Ended.NotAttempted.class,
-                        ended -> assertThat(ended.reason()).contains("blocks another until"));
+                        ended -> assertThat(ended.reason()).contains("blocks further recoveries until"));
     }
 
     @Test

@@ -1,0 +1,106 @@
+package io.quorate.operations.plan;
+
+import io.quorate.model.InstanceKey;
+import io.quorate.model.ProbeFailure;
+import java.util.List;
+import java.util.stream.Stream;
+
+/** The precondition that a refused request failed. Finer than {@link RefusalCode}, and neither stored nor published. */
+public enum Cause {
+    UNKNOWN_SERVER,
+    NOTHING_TO_FORGET,
+    INVALID_KEY,
+    TIMED_OUT,
+    UNKNOWN_HOST,
+    CONNECTION_REFUSED,
+    LAST_PROBE_FAILED,
+    IN_MAINTENANCE,
+    TARGET_IN_MAINTENANCE,
+    NOT_A_REPLICA,
+    SOURCE_NOT_A_REPLICA,
+    NOT_REPLICATING,
+    REPLICATION_RUNNING,
+    LAG_UNKNOWN,
+    LAG_TOO_HIGH,
+    GROUP_SECONDARY,
+    SAME_GROUP,
+    SAME_SERVER,
+    DESCENDANT,
+    NOT_SIBLINGS,
+    NO_BINARY_LOG,
+    NO_REPLICA_UPDATES,
+    OLDER_VERSION,
+    BINLOG_FORMAT,
+    FILTERED_SOURCE,
+    SAME_SERVER_ID,
+    SAME_SERVER_UUID,
+    DELAYED_SOURCE,
+    GTID_INCOMPATIBLE,
+    PURGED_GTIDS,
+    NO_EQUIVALENT_COORDINATES,
+    NO_MOVE_METHOD,
+    BINLOG_SERVER_BEHIND,
+    NONE_MOVABLE,
+    NO_REPLICAS,
+    NO_CANDIDATE,
+    ALREADY_CO_PRIMARY,
+    NOT_READ_ONLY,
+    WRITABLE_CO_PRIMARY,
+    NOT_A_PRIMARY,
+    SOURCE_IS_CO_PRIMARY,
+    SOURCE_REACHABLE,
+    SOURCE_IS_REPLICA,
+    SIBLING_AHEAD,
+    ALREADY_DETACHED,
+    NOT_DETACHED,
+    GTID_ALREADY_ON,
+    GTID_ALREADY_OFF,
+    CANNOT_ENABLE_GTID,
+    CANNOT_DISABLE_GTID,
+    NO_ERRANT,
+    NO_MYSQL_GTID,
+    ERRANT_PURGED,
+    HAS_REPLICAS,
+    NO_WRITABLE_PRIMARY,
+    NO_PSEUDO_GTID_PATTERN,
+    NO_PSEUDO_GTID_ENTRY,
+    MATCH_WITH_BINLOG_SERVER,
+    BINARY_LOGS_NEEDED,
+    EARLIER_BINARY_LOG,
+    NEGATIVE_DELAY,
+    SQL_THREAD_RUNNING,
+    NO_SQL_ERROR,
+    NO_SINGLE_PRIMARY,
+    PRIMARY_WITHOUT_REPLICAS,
+    NO_TAKEOVER_CANDIDATE,
+    TARGET_NOT_DIRECT,
+    FORCED_TARGET_NOT_DIRECT,
+    TARGET_BANNED,
+    TARGET_LAGS,
+    SIBLING_NOT_MOVABLE,
+    RECOVERY_NOT_ATTEMPTED,
+    UNKNOWN_CLUSTER,
+    NO_CLUSTER_DOMAIN,
+    AMBIGUOUS_DOMAIN_PRIMARY,
+    INVALID_PROMOTION_RULE,
+    UNSUPPORTED_PROMOTION_RULE,
+    EMPTY_TAG,
+    NEGATED_TAG;
+
+    /** @param values the servers or arguments concerned, the one at fault first */
+    public record Detail(Cause cause, List<String> values) {}
+
+    public Detail of(Comparable<?>... values) {
+        return new Detail(this, Stream.of(values).map(String::valueOf).toList());
+    }
+
+    /** Empty if the server answered, since its own error then identifies the failure. */
+    public static List<Detail> ofNetwork(InstanceKey key, ProbeFailure.Kind failure) {
+        return switch (failure) {
+            case TIMEOUT -> List.of(TIMED_OUT.of(key));
+            case UNKNOWN_HOST -> List.of(UNKNOWN_HOST.of(key));
+            case REFUSED -> List.of(CONNECTION_REFUSED.of(key));
+            case ACCESS_DENIED, TOO_MANY_CONNECTIONS, TLS, SERVER_ERROR -> List.of();
+        };
+    }
+}

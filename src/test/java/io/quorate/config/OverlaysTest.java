@@ -1,0 +1,93 @@
+package io.quorate.config;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.quorate.settings.TopologyKeys;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Optional;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+class OverlaysTest {
+
+    private final Path directory;
+    private final ConfigFiles files;
+
+    OverlaysTest(@TempDir Path directory) {
+        this.directory = directory;
+        this.files = new ConfigFiles(directory);
+    }
+
+    private String write(String name, String json) {
+        files.write(name, json.replace('\'', '"'));
+        return directory.resolve(name).toString();
+    }
+
+    private LiveConfiguration start(String json) {
+        String main = write("conf/main.json", json);
+        return new LiveConfiguration(files.load(main).configuration().orElseThrow(), () -> files.load(main));
+    }
+
+    private static String state(LiveConfiguration live) {
+        return live.current().get(TopologyKeys.MYSQL_TOPOLOGY_USER) + " "
+                + live.current().get(TopologyKeys.USE_SUPER_READ_ONLY);
+    }
+
+    @Test
+    void aPlainReloadRevertsOnlyWhatTheRegularFilesSet() throws IOException {
+        LiveConfiguration live = start("{'MySQLTopologyUser': 'a'}");
+        String overlay = write("conf/more/x.json", "{'MySQLTopologyUser': 'b', 'UseSuperReadOnly': true}");
+        live.reload(Optional.of(overlay));
+        assertThat(state(live)).isEqualTo("b true");
+
+        Files.delete(Path.of(overlay));
+        live.reload();
+        assertThat(state(live)).isEqualTo("a true");
+
+        write("conf/main.json", "{}");
+        live.reload();
+        assertThat(state(live)).isEqualTo(" true");
+    }
+
+    @Test
+    void aRefusedOverlayLeavesNothingBehind() {
+        LiveConfiguration live = start("{'MySQLTopologyUser': 'a'}");
+        assertThat(live.reload(Optional.of(write("conf/x.json", "{'UseSuperReadOnly': true, 'Debug': 5}"))))
+                .isInstanceOf(Reconfiguration.Refused.class);
+        assertThat(live.reload()).isInstanceOf(Reconfiguration.Accepted.class);
+        assertThat(state(live)).isEqualTo("a false");
+    }
+
+    @Test
+    void onlyJsonFilesUnderTheDirectoriesAreRead() throws IOException {
+        LiveConfiguration live = start("{}");
+        String outside = write("conf2/x.json", "{}");
+        Path link = Files.createSymbolicLink(directory.resolve("conf/link.json"), Path.of(outside));
+        live.reload(Optional.of(write("conf/widen.json", "{'ReloadConfigDirectories': ['" + directory + "']}")));
+
+        assertThat(List.of(
+                        outside,
+                        link.toString(),
+                        directory + "/conf/../conf2/x.json",
+                        directory + "/conf",
+                        directory + "/conf/absent",
+                        "a\0b",
+                        write("conf/key", "hunter2")))
+                .allSatisfy(name -> assertThat(live.reload(Optional.of(name)))
+                        .isInstanceOf(Reconfiguration.Refused.class)
+                        .asString()
+                        .doesNotContain("hunter2"));
+    }
+
+    @Test
+    void theKeyReplacesTheDefaultDirectories() {
+        assertThat(start("{'ReloadConfigDirectories': ['" + directory + "/other']}")
+                        .reload(Optional.of(write("other/x.json", "{}"))))
+                .isInstanceOf(Reconfiguration.Accepted.class);
+        assertThat(start("{'ReloadConfigDirectories': []}").reload(Optional.of(write("conf/x.json", "{}"))))
+                .isInstanceOf(Reconfiguration.Refused.class);
+    }
+}
