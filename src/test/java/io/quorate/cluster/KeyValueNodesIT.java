@@ -94,7 +94,7 @@ class KeyValueNodesIT {
 
         assertThat(first.get("/key/user2").map(Answer::body)).contains("{\"user2\":\"robin\"}");
 
-aGroupOfThree(first);
+        aGroupOfThree(first);
         ClusterNode leader = withoutTheLeader(first);
         withoutAMember(leader);
     }

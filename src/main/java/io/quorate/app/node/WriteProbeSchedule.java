@@ -66,7 +66,9 @@ final class WriteProbeSchedule {
             ActorRef<Supervisors.Command> supervisors,
             Executor blocking,
             InstantSource clock) {
-if (live.current().get(RecoveryKeys.OBSERVE_ONLY)) { return; }
+        if (live.current().get(RecoveryKeys.OBSERVE_ONLY)) {
+            return;
+        }
         WriteProbeSchedule schedule = new WriteProbeSchedule(
                 log,
                 readModel,
@@ -79,7 +81,6 @@ if (live.current().get(RecoveryKeys.OBSERVE_ONLY)) { return; }
         Supplier<Optional<Plan>> configured = live.part(Plan::of);
         PeriodicTask.each(
                 Duration.ofSeconds(1), system, "Failed to run the write probes", () -> schedule.tick(configured.get()));
-
     }
 
     private synchronized void tick(Optional<Plan> configured) {

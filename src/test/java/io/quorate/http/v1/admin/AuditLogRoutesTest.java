@@ -83,7 +83,8 @@ class AuditLogRoutesTest {
         assertThat(audit("").get(0).get("AuditInstanceKey").get("Hostname").asText())
                 .isEqualTo("nobody");
         assertThat(audit("").get(0).get("Message").asText())
-                .isEqualTo("failed: ForgetInstance(): instance nobody:3306 not found; Cannot forget nobody:3306: it is not known");
+                .isEqualTo(
+                        "failed: ForgetInstance(): instance nobody:3306 not found; Cannot forget nobody:3306: it is not known");
     }
 
     @Test
