@@ -1,12 +1,14 @@
 package io.quorate.app;
 
 import io.quorate.app.command.AccessTokenCommand;
+import io.quorate.app.command.BackupCommand;
 import io.quorate.app.command.CheckConfigCommand;
 import io.quorate.app.command.HooksCommand;
 import io.quorate.app.command.KvCommand;
 import io.quorate.app.command.LegacyArguments;
 import io.quorate.app.command.LocalCommand;
 import io.quorate.app.command.RaftCommand;
+import io.quorate.app.command.RestoreCommand;
 import io.quorate.app.command.ServerCommand;
 import io.quorate.app.command.WarmUpCommand;
 import io.quorate.app.process.ErrorText;
@@ -25,6 +27,8 @@ import picocli.CommandLine.Command;
         description = "Monitors MySQL replication topologies and fails them over.",
         subcommands = {
             ServerCommand.class,
+            BackupCommand.class,
+            RestoreCommand.class,
             KvCommand.class,
             RaftCommand.class,
             AccessTokenCommand.class,

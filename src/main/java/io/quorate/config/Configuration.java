@@ -36,7 +36,7 @@ public final class Configuration implements Values {
     }
 
     /** The same with one value changed; the key counts as given in a file if it did before. */
-    <T> Configuration with(Key<T> key, T value) {
+    public <T> Configuration with(Key<T> key, T value) {
         Map<String, Object> changed = new LinkedHashMap<>(values);
         changed.put(key.name(), value);
         return new Configuration(changed, places, secretVariables);

@@ -31,6 +31,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.ConcurrentMap;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.Flow.Subscription;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
@@ -80,6 +81,11 @@ public final class SingleNodeLog implements ReplicatedLog {
     private volatile ClusterState state = ClusterState.EMPTY;
     private volatile Leadership leadership = Leadership.NONE;
     private volatile Optional<ActorRef<Command>> actor = Optional.empty();
+
+    // Guarded by this.
+    private boolean isRunning;
+    private boolean mayLead = true;
+    private long lastEpoch;
 
     /**
      * @param node the name under which this node leads
@@ -186,6 +192,27 @@ public final class SingleNodeLog implements ReplicatedLog {
         underWay.clear();
     }
 
+    /** Suspends or resumes leadership. Resuming begins a new epoch; proposals are accepted either way. */
+    public synchronized void allowLeading(boolean isAllowed) {
+        mayLead = isAllowed;
+        updateLeadership();
+    }
+
+    private synchronized void setRunning(boolean running) {
+        isRunning = running;
+        updateLeadership();
+    }
+
+    private void updateLeadership() {
+        boolean leads = isRunning && mayLead;
+        if (leads && !leadership.isLeader()) {
+            lastEpoch = Math.max(lastEpoch + 1, clock.millis());
+            lead(new Leadership(true, lastEpoch, Optional.of(node)));
+        } else if (!leads && leadership.isLeader()) {
+            lead(Leadership.NONE);
+        }
+    }
+
     private void lead(Leadership next) {
         leadership = next;
         onLeadership.forEach(listener -> listener.accept(next));
@@ -285,7 +312,7 @@ public final class SingleNodeLog implements ReplicatedLog {
             ClusterState replayed = kept.state();
             state = replayed;
             // Whoever waits for the log finds it led.
-            lead(new Leadership(true, clock.millis(), Optional.of(node)));
+            setRunning(true);
             ready.complete(replayed);
             onApplied.forEach(listener -> listener.accept(replayed));
         }
@@ -297,7 +324,7 @@ public final class SingleNodeLog implements ReplicatedLog {
         }
 
         private void onStopped() {
-            lead(Leadership.NONE);
+            setRunning(false);
             failed.complete("the log has stopped");
             breakOff();
         }

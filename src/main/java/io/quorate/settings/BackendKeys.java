@@ -12,8 +12,8 @@ public final class BackendKeys {
             .says("Database that stores this node's state: `sqlite` (built in) or `mysql`.");
     public static final Key<String> SQLITE3_DATA_FILE = AREA.text("SQLite3DataFile")
             .restart()
-            .says("Locates a single node's SQLite database: `NAME.db` gives `NAME-log.db` in the same"
-                    + " directory, so that orchestrator's file is untouched. `:memory:` stores nothing, unless"
+            .says("Holds a backup of the state in the table `quorate_backup`; orchestrator's tables are untouched."
+                    + " A single node's journal is beside it: `NAME.db` gives `NAME-log.db`. `:memory:` stores nothing, unless"
                     + " an earlier release left `quorate-log.db` in the working directory.");
     public static final Key<Boolean> SKIP_ORCHESTRATOR_DATABASE_UPDATE = AREA.flag(
                     "SkipOrchestratorDatabaseUpdate", false)

@@ -13,7 +13,7 @@ import org.pcollections.PSequence;
 public record AuditHistory(List<AuditRecord> records, long nextId) {
 
     /** More records than that: the oldest go, whatever the retention allows, so that a snapshot stays small. */
-    static final int MOST_RECORDS = 10_000;
+    public static final int MOST_RECORDS = 10_000;
 
     public static final AuditHistory EMPTY = new AuditHistory(List.of(), 1);
 

@@ -8,6 +8,7 @@ public sealed interface Change
                 NoteChange,
                 RegistrationChange,
                 RecoveryChange,
+                RestoreChange,
                 HousekeepingChange,
                 KeyValueChange,
                 AuditChange,

@@ -14,8 +14,10 @@ public final class Formats {
 
     public static final int V2 = 2;
 
+    public static final int V3 = 3;
+
     /** The newest format that this build reads and writes. */
-    public static final int CURRENT = V2;
+    public static final int CURRENT = V3;
 
     private Formats() {}
 

@@ -91,6 +91,7 @@ public final class StateCodec {
         names.put("abandon-recovery", RecoveryChange.AbandonRecovery.class);
         names.put("ack-recovery", RecoveryChange.Acknowledge.class);
         names.put("set-recoveries-disabled", RecoveryChange.SetRecoveriesDisabled.class);
+        names.put("restore-recoveries", RestoreRecoveries.class);
         names.put("remove-lapsed", HousekeepingChange.RemoveLapsed.class);
         names.put("trim-history", HousekeepingChange.TrimHistory.class);
         names.put("activate-format", HousekeepingChange.ActivateFormat.class);

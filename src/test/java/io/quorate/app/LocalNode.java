@@ -100,7 +100,7 @@ public final class LocalNode implements AutoCloseable {
     }
 
     /** Waits until it has ended; the reason when it was not asked to. */
-    Optional<String> awaitEnd() {
+    public Optional<String> awaitEnd() {
         return node.awaitEnd();
     }
 

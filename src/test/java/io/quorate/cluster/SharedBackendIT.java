@@ -119,6 +119,31 @@ class SharedBackendIT {
         }
     }
 
+    @Test
+    @Tag("long")
+    void flagsCreateTheSchemaAndTakeTheLease() throws IOException {
+        NodeOptions options = NodeOptions.classes().with("SkipOrchestratorDatabaseUpdate", "true");
+        try (SandboxServer backend = SharedNodes.durableServer();
+                NodeGroup files = SharedNodes.on(backend, new LoopbackNetwork(2), options)) {
+            List<ClusterNode> nodes = new ArrayList<>();
+            for (String flag : List.of("-enable-database-update", "-grab-election")) {
+                ClusterNode node = files.node(nodes.size());
+                List<String> command = new ArrayList<>(options.program());
+                command.addAll(List.of("-config", node.file().path().toString(), flag, "http"));
+                Path own = Files.createDirectories(folder.resolve("nodes/" + nodes.size()));
+                nodes.add(new ClusterNode(nodes.size(), own, own, Optional.empty(), command, node.http(), ""));
+            }
+            try (NodeGroup group = new NodeGroup(folder.resolve("nodes"), nodes)) {
+                for (ClusterNode node : nodes) {
+                    node.start();
+                    group.leaderAmong(List.of(node));
+                }
+                assertThat(nodes.get(0).isRunning()).isTrue();
+                assertThat(nodes.get(0).saysItLeads()).isFalse();
+            }
+        }
+    }
+
     /** Run by bin/test-upgrade. */
     @Test
     @Tag("long")

@@ -12,15 +12,9 @@ public final class LegacyArguments {
 
     /** They govern a log that is kept otherwise, or a table that nodes here do not have. */
     private static final Set<String> WITHOUT_MEANING = Set.of(
-            "quiet",
-            "verbose",
-            "debug",
-            "stack",
-            "discovery",
-            "grab-election",
-            "skip-continuous-registration",
-            "enable-database-update",
-            "ignore-raft-setup");
+            "quiet", "verbose", "debug", "stack", "discovery", "skip-continuous-registration", "ignore-raft-setup");
+
+    private static final Set<String> SERVER_FLAGS = Set.of("grab-election", "enable-database-update");
 
     private LegacyArguments() {}
 
@@ -47,6 +41,9 @@ public final class LegacyArguments {
                     return words;
                 }
                 server.addAll(List.of("--config", isJoined ? flag.substring(name.length() + 1) : words.get(++at)));
+            } else if (SERVER_FLAGS.contains(name) && !word.equals(flag)) {
+                // Go's flag package accepts these spellings too.
+                server.add("--" + flag.replaceFirst("=[1tT]$", "=true").replaceFirst("=[0fF]$", "=false"));
             } else if (flag.equals("discovery=false") && words.contains("http")) {
                 throw new IllegalArgumentException(word + ": a node always watches its servers");
             } else if (word.equals(flag) || !WITHOUT_MEANING.contains(name)) {

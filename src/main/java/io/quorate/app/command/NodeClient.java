@@ -26,13 +26,13 @@ final class NodeClient {
     private static final ObjectMapper JSON = new ObjectMapper();
     private static final Duration CONNECT = Duration.ofSeconds(3);
     private static final Duration ANSWER = Duration.ofSeconds(20);
+    private static final Duration UPLOAD = Duration.ofMinutes(10);
 
     @Option(
             names = {"-u", "--url"},
             paramLabel = "URL",
-            description =
-                    "Any node of the Raft cluster, such as http://node1:3000. Default: the first of QUORATE_API or "
-                            + "ORCHESTRATOR_API, else http://127.0.0.1:3000.")
+            description = "Any node, such as http://node1:3000. Default: the first of QUORATE_API or "
+                    + "ORCHESTRATOR_API, else http://127.0.0.1:3000.")
     private Optional<String> url = Optional.empty();
 
     @Option(
@@ -75,15 +75,43 @@ final class NodeClient {
         return answer.path("message").asText(answer.toString());
     }
 
+    /** Saves the answer to a GET below {@code /api/v2} in the file. */
+    void download(String path, Path file) throws IOException, InterruptedException {
+        HttpResponse<String> response = exchange(
+                HttpRequest.newBuilder(URI.create(base() + "/api/v2" + path)).timeout(ANSWER),
+                head -> head.statusCode() == 200
+                        ? HttpResponse.BodySubscribers.mapping(
+                                HttpResponse.BodySubscribers.ofFile(file), Path::toString)
+                        : HttpResponse.BodySubscribers.ofString(StandardCharsets.UTF_8));
+        if (response.statusCode() != 200) {
+            throw refusal(response);
+        }
+    }
+
+    /** Posts the file to a path below {@code /api/v2}. */
+    JsonNode upload(String path, Path file) throws IOException, InterruptedException {
+        return accepted(exchange(
+                HttpRequest.newBuilder(URI.create(base() + "/api/v2" + path))
+                        .version(HttpClient.Version.HTTP_1_1)
+                        .timeout(UPLOAD)
+                        .header("Content-Type", "application/octet-stream")
+                        .POST(HttpRequest.BodyPublishers.ofFile(file)),
+                HttpResponse.BodyHandlers.ofString()));
+    }
+
     static String path(String segment) {
         return URLEncoder.encode(segment, StandardCharsets.UTF_8).replace("+", "%20");
     }
 
     private JsonNode send(HttpRequest.Builder request) throws IOException, InterruptedException {
+        return accepted(exchange(request.timeout(ANSWER), HttpResponse.BodyHandlers.ofString()));
+    }
+
+    private HttpResponse<String> exchange(HttpRequest.Builder request, HttpResponse.BodyHandler<String> handler)
+            throws IOException, InterruptedException {
         credentials().ifPresent(known -> request.header(known.header(), known.value()));
-        HttpResponse<String> response;
         try {
-            response = client().send(request.timeout(ANSWER).build(), HttpResponse.BodyHandlers.ofString());
+            return client().send(request.build(), handler);
         } catch (IOException e) {
             throw new IOException(
                     base() + " does not answer: " + TransportFailure.sentence(e)
@@ -92,12 +120,18 @@ final class NodeClient {
                                     : "; name another node with --url"),
                     e);
         }
-        JsonNode answer = read(response);
+    }
+
+    private JsonNode accepted(HttpResponse<String> response) throws IOException {
         if (response.statusCode() != 200) {
-            throw new IOException(base() + " answers " + response.statusCode() + ": "
-                    + answer.path("detail").asText(response.body()));
+            throw refusal(response);
         }
-        return answer;
+        return read(response);
+    }
+
+    private IOException refusal(HttpResponse<String> response) throws IOException {
+        return new IOException(base() + " answers " + response.statusCode() + ": "
+                + read(response).path("detail").asText(response.body()));
     }
 
     private HttpClient client() {
@@ -123,7 +157,7 @@ final class NodeClient {
         } catch (JsonProcessingException e) {
             throw new IOException(
                     base() + " returned status " + response.statusCode()
-                            + " without JSON; check that it is a Raft cluster member",
+                            + " without JSON; check that it is a Quorate node",
                     e);
         }
     }

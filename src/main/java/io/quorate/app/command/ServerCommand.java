@@ -6,13 +6,16 @@ import io.quorate.app.process.NodeMode;
 import io.quorate.app.process.Signals;
 import io.quorate.config.Configuration;
 import io.quorate.config.LiveConfiguration;
+import io.quorate.config.LoadResult;
 import io.quorate.config.SecurityChecks;
 import io.quorate.config.TlsFileChecks;
+import io.quorate.settings.BackendKeys;
 import java.util.Optional;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Option;
 import picocli.CommandLine.Spec;
 
 /** {@code quorate server}: runs a node until it is told to end. {@code http} is the old systems' word for it. */
@@ -30,19 +33,43 @@ public final class ServerCommand implements Callable<Integer> {
     @Mixin
     private ConfigFiles configFiles = new ConfigFiles();
 
+    @Option(
+            names = {"-grab-election", "--grab-election"},
+            description = "Takes leadership from the other nodes of a shared backend at start-up.")
+    private boolean grabsElection;
+
+    @Option(
+            names = {"-enable-database-update", "--enable-database-update"},
+            description = "Overrides SkipOrchestratorDatabaseUpdate: creates the backend's tables if they are missing.")
+    private boolean enablesDatabaseUpdate;
+
     @Override
     public Integer call() {
         Optional<Configuration> configuration =
-                configFiles.load(spec.commandLine().getErr());
+                configFiles.load(spec.commandLine().getErr()).map(this::withFlags);
         if (configuration.isEmpty()) {
             return 1;
         }
         SecurityChecks.of(configuration.get()).forEach(spec.commandLine().getErr()::println);
         TlsFileChecks.atStart(configuration.get()).forEach(spec.commandLine().getErr()::println);
-        Node node = Node.start(new LiveConfiguration(configuration.get(), configFiles::read), NodeMode.ALL);
+        Node node = Node.start(new LiveConfiguration(configuration.get(), this::reread), NodeMode.ALL);
         NodeProcess process = NodeProcess.of(node, () -> {});
         Signals.on("HUP", node::reload);
         RehearsalSchedule.start(node);
+        if (grabsElection) {
+            node.grabElection();
+        }
         return process.awaitExit(spec.commandLine().getErr());
+    }
+
+    private Configuration withFlags(Configuration configuration) {
+        return enablesDatabaseUpdate
+                ? configuration.with(BackendKeys.SKIP_ORCHESTRATOR_DATABASE_UPDATE, false)
+                : configuration;
+    }
+
+    private LoadResult reread() {
+        LoadResult read = configFiles.read();
+        return new LoadResult(read.configuration().map(this::withFlags), read.findings(), read.files());
     }
 }

@@ -4,6 +4,7 @@ import akka.actor.typed.javadsl.ActorContext;
 import io.quorate.log.ReplicatedLog;
 import io.quorate.log.peer.NoPeers;
 import io.quorate.log.peer.PeerChannel;
+import io.quorate.operations.query.ServerQueries;
 import io.quorate.service.port.LocalMember;
 import java.util.Optional;
 import java.util.concurrent.CompletionStage;
@@ -37,6 +38,9 @@ public interface LogProvider {
 
     /** Lets another node lead, if there is one; never fails, and ends soon. */
     CompletionStage<Void> handOver();
+
+    /** Called once the node can probe servers. */
+    default void started(ServerQueries servers) {}
 
     /** Starts the channel to the other nodes; to be called once, by the guardian. */
     default PeerChannel peers(ActorContext<?> guardian) {

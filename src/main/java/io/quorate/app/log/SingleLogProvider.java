@@ -9,6 +9,7 @@ import io.quorate.log.SingleNodeLog;
 import io.quorate.log.StoreQuota;
 import io.quorate.service.port.LocalMember;
 import io.quorate.settings.RaftKeys;
+import io.quorate.settings.RecoveryKeys;
 import java.time.InstantSource;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -22,6 +23,9 @@ public final class SingleLogProvider implements LogProvider {
     private static final Logger LOG = LoggerFactory.getLogger(SingleLogProvider.class);
 
     private final SingleNodeLog log;
+    private final Configuration configuration;
+    private CompletionStage<?> ready;
+    private volatile Optional<OrchestratorWatch> orchestrator = Optional.empty();
 
     public SingleLogProvider(Configuration configuration, InstantSource clock) {
         ToJournal.fileInsteadOfMemory(configuration)
@@ -32,16 +36,25 @@ public final class SingleLogProvider implements LogProvider {
                 NodeIdentity.hostname(),
                 clock,
                 StoreQuota.configured(configuration.get(RaftKeys.STORE_QUOTA_MEGABYTES)));
+        this.configuration = configuration;
+        ready = log.ready();
     }
 
     @Override
     public void open(ActorContext<?> guardian) {
+        if (!configuration.get(RecoveryKeys.OBSERVE_ONLY)) {
+            OrchestratorWatch watch = new OrchestratorWatch(
+                    configuration, guardian.getSystem().settings().config(), log);
+            orchestrator = Optional.of(watch);
+            ready = log.ready().thenCompose(replayed -> watch.start());
+            var unused = guardian.getSystem().getWhenTerminated().thenRun(watch::stop);
+        }
         log.attach(guardian.spawn(log.behavior(), "log"));
     }
 
     @Override
     public CompletionStage<?> ready() {
-        return log.ready();
+        return ready;
     }
 
     @Override
@@ -51,7 +64,7 @@ public final class SingleLogProvider implements LogProvider {
 
     @Override
     public Optional<String> trouble() {
-        return Optional.empty();
+        return orchestrator.flatMap(OrchestratorWatch::objection);
     }
 
     @Override

@@ -108,6 +108,24 @@ public final class Node implements AutoCloseable {
         CompletableFuture<Void> unused = promises.reload().thenAccept(Reload::onSignal);
     }
 
+    /** Takes the lease of a shared backend once the node has started. A failure is logged, and the node keeps running. */
+    public void grabElection() {
+        var unused =
+                promises.seat().thenAccept(seat -> seat.map(LocalMember::group).ifPresent(this::grabElection));
+    }
+
+    private void grabElection(Group group) {
+        if (group.isRaft()) {
+            system.log().warn("-grab-election has no effect with Raft; use \"quorate raft transfer\"");
+            return;
+        }
+        var unused = group.transfer(Optional.of(group.status().self())).whenComplete((leader, failure) -> {
+            if (failure != null) {
+                system.log().warn("-grab-election failed: {}", ErrorText.of(failure));
+            }
+        });
+    }
+
     private static <T> T await(CompletableFuture<T> promise) {
         try {
             return promise.join();

@@ -8,6 +8,7 @@ import akka.actor.typed.Behavior;
 import akka.actor.typed.DispatcherSelector;
 import akka.actor.typed.javadsl.ActorContext;
 import akka.actor.typed.javadsl.Behaviors;
+import io.quorate.app.log.DataFileLogProvider;
 import io.quorate.app.log.JoinFailure;
 import io.quorate.app.log.Joiner;
 import io.quorate.app.log.LogProvider;
@@ -114,13 +115,14 @@ final class Root {
         this.promises = promises;
         this.duties = duties;
         this.identity = new NodeIdentity(configuration, clock);
-        this.keeper = switch (configuration.get(RaftKeys.LOG_MODE)) {
+        LogProvider provider = switch (configuration.get(RaftKeys.LOG_MODE)) {
             case "raft" -> new RaftLogProvider(configuration);
             case "shared" ->
                 new SharedLogProvider(
                         configuration, context.getSystem().settings().config(), identity, clock);
             default -> new SingleLogProvider(configuration, clock);
         };
+        this.keeper = DataFileLogProvider.around(provider, configuration, duties, clock);
         this.log = keeper.log();
         this.samples = new ProbeSamples(configuration.duration(DiscoveryKeys.DISCOVERY_COLLECTION_RETENTION_SECONDS));
     }
@@ -214,6 +216,7 @@ final class Root {
                         child,
                         new Failed("the component '" + child.path().name()
                                 + "' stopped after an internal error; restart the node")));
+        keeper.started(ports.operations().questions());
         stores = watch.publishing()::facts;
         promises.reload().complete(watch.reload());
         CoordinatedShutdown.get(context.getSystem())

@@ -4,6 +4,8 @@ import com.typesafe.config.Config;
 import com.typesafe.config.ConfigFactory;
 import io.quorate.config.Configuration;
 import io.quorate.settings.BackendKeys;
+import io.quorate.settings.RaftKeys;
+import io.quorate.settings.RecoveryKeys;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -62,6 +64,10 @@ public final class ToJournal {
                 "mysql.create-schema",
                 !c.get(BackendKeys.SKIP_ORCHESTRATOR_DATABASE_UPDATE)
                         && !c.get(BackendKeys.PANIC_IF_DIFFERENT_DATABASE_DEPLOY));
+        // A single node opens its journal beside orchestrator, and watches the row itself.
+        values.put(
+                "mysql.check-election-row",
+                !c.get(RecoveryKeys.OBSERVE_ONLY) && !c.get(RaftKeys.LOG_MODE).equals("single"));
         // Otherwise the system property of the same meaning applies.
         if (c.get(BackendKeys.BACKEND_ALLOW_UNSAFE_DURABILITY)) {
             values.put("mysql.allow-unsafe-durability", true);
@@ -106,14 +112,23 @@ public final class ToJournal {
                 : file(c).toString();
     }
 
-    private static boolean isMysql(Configuration c) {
+    /** {@code SQLite3DataFile}, if the backend is SQLite and the setting names a file other than the journal. */
+    public static Optional<Path> dataFile(Configuration c) {
+        String configured = c.get(BackendKeys.SQLITE3_DATA_FILE);
+        return isMysql(c) || configured.isEmpty() || configured.contains(":memory:")
+                ? Optional.empty()
+                : Optional.of(Path.of(configured).toAbsolutePath().normalize())
+                        .filter(path -> !path.equals(file(c).toAbsolutePath().normalize()));
+    }
+
+    public static boolean isMysql(Configuration c) {
         return c.get(BackendKeys.BACKEND_DB).toLowerCase(Locale.ROOT).equals("mysql");
     }
 
     /**
      * In a group, a file of its own in {@code RaftDataDir}. Alone, the old systems' SQLite file holds their tables; ours lies beside it, so that one can go back.
      */
-    private static Path file(Configuration c) {
+    public static Path file(Configuration c) {
         if (ToRaft.isGroup(c)) {
             return ToRaft.folder(c).resolve("quorate-log.db");
         }

@@ -9,6 +9,7 @@ import akka.http.javadsl.model.HttpHeader;
 import akka.http.javadsl.model.HttpRequest;
 import akka.http.javadsl.model.HttpResponse;
 import akka.http.javadsl.model.RemoteAddress;
+import akka.http.javadsl.model.RequestEntity;
 import akka.http.javadsl.model.Uri;
 import akka.http.javadsl.model.headers.RawHeader;
 import akka.http.javadsl.settings.ClientConnectionSettings;
@@ -174,7 +175,9 @@ public final class LeaderProxy {
                 .withMethod(request.method())
                 .withUri(Uri.create(
                         leaderUri + request.getUri().getPathString() + query, StandardCharsets.UTF_8, Uri.RELAXED))
-                .withEntity(request.entity());
+
+                // The leader applies the size limit of the endpoint.
+                .withEntity((RequestEntity) request.entity().withoutSizeLimit());
         for (HttpHeader header : request.getHeaders()) {
             if (header.renderInRequests() && !NOT_PASSED_ON.contains(header.lowercaseName())) {
                 passed = passed.addHeader(header);

@@ -34,6 +34,7 @@ import io.quorate.http.v1.topology.ProxyCheckRoutes;
 import io.quorate.http.v1.topology.PublicationRoutes;
 import io.quorate.http.v1.topology.TagRoutes;
 import io.quorate.http.v2.EndpointAdapter;
+import io.quorate.http.v2.live.BackupRoutes;
 import io.quorate.http.v2.live.FleetRoutes;
 import io.quorate.http.v2.live.MembershipRoutes;
 import io.quorate.http.v2.resources.Resources;
@@ -83,6 +84,7 @@ public final class ApiRoutes {
                 .ifPresent(routes -> routes.addTo(table));
         new MetricsRoutes(ports, lookup).addTo(table);
         new FleetRoutes(ports, lookup, rendering, settings).addTo(table);
+        new BackupRoutes(system, ports, settings).addTo(table);
         lasting.events().addTo(table);
         new EndpointAdapter(system).addTo(table, Resources.endpoints(ports, settings));
         return table;

@@ -10,7 +10,9 @@ import io.quorate.api.v2.FleetDocument.FleetCluster;
 import io.quorate.api.v2.NewMember;
 import io.quorate.api.v2.NodeGroupDocument;
 import io.quorate.api.v2.NodeGroupDocument.GroupChanged;
+import io.quorate.api.v2.ProblemCode;
 import io.quorate.api.v2.ProgressDocument;
+import io.quorate.api.v2.RestoreDocument;
 import io.quorate.http.v2.Endpoint.Form;
 import io.quorate.http.v2.Endpoint.Success;
 import java.util.ArrayList;
@@ -19,10 +21,26 @@ import java.util.List;
 /** What is served by other classes, for the page and for {@code bin/quorate raft}, and described here. */
 public final class Elsewhere {
 
+    public static final Endpoint BACKUP = Endpoint.get("backup", "A backup of the replicated state")
+            .takes(Query.flag(
+                    "stale", "Returns this node's state even without a leader; recent changes may be missing."))
+            .answers(new Success(200, Form.FILE, byte[].class))
+            .forWriters()
+            .here();
+
+    public static final Endpoint RESTORE = Endpoint.post("restore", "Restores a backup")
+            .takes(byte[].class)
+            .takes(Query.flag("replace", "Also overwrites and removes entries that differ from the backup."))
+            .answers(RestoreDocument.class)
+            .mayFail(REFUSED_BY_STATE, ProblemCode.STORE_FULL)
+            .canBeTried();
+
     private Elsewhere() {}
 
     public static List<Endpoint> endpoints(boolean hasGroup) {
         List<Endpoint> all = new ArrayList<>(List.of(
+                BACKUP,
+                RESTORE,
                 Endpoint.get("fleet", "The fleet overview for the web UI").answers(FleetDocument.class),
                 Endpoint.get("cluster/:clusterHint", "A cluster, for the web UI")
                         .answers(FleetCluster.class)

@@ -54,6 +54,8 @@ public record Endpoint(
         PAGE,
         /** {@code text/event-stream}. */
         EVENTS,
+        /** {@code application/octet-stream}. */
+        FILE,
         /** JSON that has no record. */
         OPEN,
         NOTHING

@@ -18,6 +18,7 @@ import java.util.stream.Collectors;
 /** Makes the OpenAPI 3.1 document from the declarations. */
 final class OpenApi {
 
+    private static final String BINARY = "application/octet-stream";
     private static final String JSON = "application/json";
 
     private final String prefix;
@@ -92,7 +93,13 @@ final class OpenApi {
         endpoint.request()
                 .ifPresent(type -> operation.put(
                         "requestBody",
-                        Map.of("required", true, "content", Map.of(JSON, Map.of("schema", schemas.ofRequest(type))))));
+                        Map.of(
+                                "required",
+                                true,
+                                "content",
+                                type == byte[].class
+                                        ? content(BINARY, Map.of("type", "string"))
+                                        : content(JSON, schemas.ofRequest(type)))));
         operation.put("responses", responses(endpoint));
         return operation;
     }
@@ -173,7 +180,11 @@ final class OpenApi {
         if (first.form() == Form.NOTHING) {
             return Map.of("description", "Success, without content.");
         }
-        String type = first.form() == Form.EVENTS ? "text/event-stream" : JSON;
+        String type = switch (first.form()) {
+            case EVENTS -> "text/event-stream";
+            case FILE -> BINARY;
+            default -> JSON;
+        };
         List<Map<String, Object>> documents = either.stream().map(this::schema).toList();
         return Map.of(
                 "description",
@@ -186,7 +197,7 @@ final class OpenApi {
         return switch (success.form()) {
             case DOCUMENT -> schemas.ofAnswer(success.type());
             case PAGE -> schemas.ofPage(success.type());
-            case EVENTS -> Map.of("type", "string");
+            case EVENTS, FILE -> Map.of("type", "string");
             case OPEN, NOTHING -> Map.of("type", "object");
         };
     }

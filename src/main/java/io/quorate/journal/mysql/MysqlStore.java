@@ -58,7 +58,7 @@ public final class MysqlStore implements JournalStore {
         try {
             connections.createMissingSchema();
             Session session = ownership.lock();
-            OtherWriters.requireNone(name, session);
+            OtherWriters.requireNone(name, session, settings.mysql());
             int largestPayload = MysqlServerCheck.check(name, session, settings.mysql());
             MysqlTables.ensure(name, session, settings.mysql());
             ownership.begin();

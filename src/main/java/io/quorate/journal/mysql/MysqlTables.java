@@ -53,9 +53,9 @@ public final class MysqlTables {
 
     static void requireCreationAllowed(String store, StoreSettings.Mysql settings) {
         if (!settings.createSchema()) {
-            throw new JournalException(
-                    store + " has no Quorate tables, and SkipOrchestratorDatabaseUpdate or"
-                            + " PanicIfDifferentDatabaseDeploy forbids creating them. Start one node once with both set to false.");
+            throw new JournalException(store + " has no Quorate tables, and SkipOrchestratorDatabaseUpdate or"
+                    + " PanicIfDifferentDatabaseDeploy forbids creating them. Start one node once with both set to false;"
+                    + " --enable-database-update overrides the first.");
         }
     }
 

@@ -1,15 +1,14 @@
 package io.quorate.journal.mysql;
 
+import io.quorate.journal.store.ElectionRow;
 import io.quorate.journal.store.JournalInUseException;
 import io.quorate.journal.store.Session;
+import io.quorate.journal.store.StoreSettings;
 import java.sql.SQLException;
 import java.util.Optional;
 
 /** Finds programs that use the same schema under another election protocol. */
 public final class OtherWriters {
-
-    /** Twice orchestrator's lease, so that a change of its active node does not look like its end. */
-    private static final int ORCHESTRATOR_SECONDS = 10;
 
     /** A node of a shared backend is active for this long after its last heartbeat. */
     public static final int NODE_SECONDS = 5;
@@ -17,22 +16,19 @@ public final class OtherWriters {
     private OtherWriters() {}
 
     /** Why a node of a shared backend must not lead, with the remedy. */
-    public static Optional<String> objection(Session session) throws SQLException {
+    public static Optional<String> objection(Session session, StoreSettings.Mysql settings) throws SQLException {
         String lock = MysqlOwnership.lockName(session.connection().getCatalog());
         String connection = session.text("SELECT COALESCE(IS_USED_LOCK(" + lock + "), 0)");
         if (!connection.equals("0")) {
             return Optional.of("a Quorate node with another LogMode or an older version has locked the backend schema;"
                     + " stop that node, or run KILL " + connection + " on the backend if its host is gone");
         }
-        return orchestrator(session)
-                .map(
-                        host -> "orchestrator on " + host
-                                + " holds the election row (active_node) in the backend schema; stop all orchestrator nodes to let Quorate lead");
+        return settings.checkElectionRow() ? orchestrator(session).map(ElectionRow::objection) : Optional.empty();
     }
 
     /** For a node that needs the schema to itself. */
-    static void requireNone(String store, Session session) throws SQLException {
-        Optional<String> other = orchestrator(session).map(host -> "orchestrator on " + host);
+    static void requireNone(String store, Session session, StoreSettings.Mysql settings) throws SQLException {
+        Optional<String> other = settings.checkElectionRow() ? orchestrator(session) : Optional.empty();
         if (other.isEmpty() && MysqlTables.exists(session, "journal_node")) {
             other = session
                     .query(
@@ -46,16 +42,17 @@ public final class OtherWriters {
         }
     }
 
-    private static Optional<String> orchestrator(Session session) throws SQLException {
-        if (!MysqlTables.exists(session, "active_node")) {
-            return Optional.empty();
+    /** The orchestrator or ham4db node that is active on this schema. */
+    public static Optional<String> orchestrator(Session session) throws SQLException {
+        for (ElectionRow row : ElectionRow.values()) {
+            if (MysqlTables.exists(session, row.table())) {
+                Optional<String> holder =
+                        row.holder(session, column -> "UNIX_TIMESTAMP() - UNIX_TIMESTAMP(" + column + ")");
+                if (holder.isPresent()) {
+                    return holder;
+                }
+            }
         }
-        return session
-                .query(
-                        "SELECT hostname FROM active_node WHERE hostname <> ''"
-                                + " AND UNIX_TIMESTAMP(last_seen_active) >= UNIX_TIMESTAMP() - " + ORCHESTRATOR_SECONDS,
-                        row -> row.getString(1))
-                .stream()
-                .findFirst();
+        return Optional.empty();
     }
 }

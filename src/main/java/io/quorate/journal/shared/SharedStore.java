@@ -3,6 +3,7 @@ package io.quorate.journal.shared;
 import io.quorate.journal.mysql.MysqlConnections;
 import io.quorate.journal.mysql.MysqlServerCheck;
 import io.quorate.journal.mysql.MysqlTables;
+import io.quorate.journal.mysql.OtherWriters;
 import io.quorate.journal.store.EventTable;
 import io.quorate.journal.store.JournalException;
 import io.quorate.journal.store.JournalStore;
@@ -14,6 +15,7 @@ import java.time.Duration;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
@@ -69,6 +71,11 @@ public final class SharedStore implements JournalStore {
                 }
             }
         }
+    }
+
+    /** Why this node must not lead because of another program on the schema. */
+    public Optional<String> objection() {
+        return run(current -> OtherWriters.objection(current, settings));
     }
 
     private void createTables(Session setup) throws SQLException {

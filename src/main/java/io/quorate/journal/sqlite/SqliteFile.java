@@ -52,8 +52,8 @@ public final class SqliteFile {
             if (wasCreated) {
                 LOG.warn(
                         "The journal in {} is missing: this node starts empty. A Raft cluster member is"
-                                + " rebuilt by the other nodes; a standalone node has lost its state unless you"
-                                + " stop it now and restore a backup",
+                                + " rebuilt by the other nodes; a single node restores the backup in SQLite3DataFile,"
+                                + " if there is one",
                         store);
             }
             return;

@@ -66,6 +66,7 @@ public record StoreSettings(
             Duration renewInterval,
             boolean allowUnsafeDurability,
             boolean createSchema,
+            boolean checkElectionRow,
             boolean rejectReadOnly,
             int maxPacketBytes,
             Tls tls) {
@@ -112,6 +113,7 @@ public record StoreSettings(
                         mysql.getDuration("renew-interval"),
                         mysql.getBoolean("allow-unsafe-durability"),
                         mysql.getBoolean("create-schema"),
+                        mysql.getBoolean("check-election-row"),
                         mysql.getBoolean("reject-read-only"),
                         mysql.getInt("max-packet-bytes"),
                         new Tls(

@@ -1,6 +1,5 @@
 package io.quorate.log.shared;
 
-import io.quorate.journal.mysql.OtherWriters;
 import io.quorate.journal.shared.Lease;
 import io.quorate.journal.shared.LeaseTable;
 import io.quorate.journal.shared.LogPosition;
@@ -186,7 +185,7 @@ final class BackendLoop implements Runnable {
     }
 
     private void checkOtherWriters() {
-        Optional<String> found = store.run(OtherWriters::objection);
+        Optional<String> found = store.objection();
         if (!found.equals(objection)) {
             found.ifPresent(reason -> LOG.warn("This node does not lead: {}", reason));
         }

@@ -10,6 +10,7 @@ import io.quorate.model.gtid.OracleGtidSet;
 import io.quorate.mysql.BinaryLogFile;
 import io.quorate.mysql.BinaryLogs;
 import io.quorate.mysql.ReplicationThreads;
+import io.quorate.mysql.ServerGateway;
 import io.quorate.mysql.binlog.TransactionScripts;
 import io.quorate.mysql.jdbc.Statements;
 import io.quorate.mysql.sql.ServerException;
@@ -34,10 +35,25 @@ import java.util.function.Function;
 /** Questions to servers as they are now, over lines of their own. */
 public final class LiveServerQueries implements ServerQueries {
 
+    private static final Duration PROBE_LIMIT = Duration.ofSeconds(5);
+
     private final OperationServices with;
 
     public LiveServerQueries(OperationServices with) {
         this.with = with;
+    }
+
+    @Override
+    public CompletionStage<Optional<Instance>> probe(InstanceKey key) {
+        return CompletableFuture.supplyAsync(
+                () -> {
+                    try (ServerGateway gateway = with.gateways().forLooking(key, PROBE_LIMIT)) {
+                        return Optional.of(gateway.probe());
+                    } catch (ServerException unreachable) {
+                        return Optional.empty();
+                    }
+                },
+                with.operationIo());
     }
 
     @Override

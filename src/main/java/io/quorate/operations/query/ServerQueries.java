@@ -1,6 +1,7 @@
 package io.quorate.operations.query;
 
 import io.quorate.model.BinlogCoordinates;
+import io.quorate.model.Instance;
 import io.quorate.model.InstanceKey;
 import io.quorate.model.TransactionScript;
 import io.quorate.model.gtid.OracleGtidSet;
@@ -15,6 +16,9 @@ import java.util.concurrent.CompletionStage;
  * any thread; must not block. Answers never fail: a server that does not tell is a refusal.
  */
 public interface ServerQueries {
+
+    /** Probes a server without discovering it; empty if it is unreachable. */
+    CompletionStage<Optional<Instance>> probe(InstanceKey key);
 
     /** The binary logs of a server that hold its errant transactions, the oldest first. */
     CompletionStage<Checked<List<String>>> errantLogs(InstanceKey key);

@@ -1,6 +1,7 @@
 package io.quorate.service.port;
 
 import io.quorate.model.BinlogCoordinates;
+import io.quorate.model.Instance;
 import io.quorate.model.InstanceKey;
 import io.quorate.model.gtid.OracleGtidSet;
 import io.quorate.operations.plan.Checked;
@@ -8,6 +9,7 @@ import io.quorate.operations.plan.Equivalences;
 import io.quorate.operations.plan.RefusalCode;
 import io.quorate.operations.query.LogQueries;
 import io.quorate.operations.query.ServerQueries;
+import io.quorate.raft.core.log.Entry;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -16,6 +18,11 @@ import java.util.concurrent.CompletionStage;
 
 /** Questions to the servers of a node that watches none. */
 final class NoServerQueries implements ServerQueries {
+
+    @Override
+    public CompletionStage<Optional<Instance>> probe(InstanceKey key) {
+        return CompletableFuture.completedFuture(Optional.empty());
+    }
 
     @Override
     public CompletionStage<Checked<List<String>>> errantLogs(InstanceKey key) {

@@ -20,6 +20,8 @@ class LegacyArgumentsTest {
         "-config /etc/o.json -debug http, server --config /etc/o.json",
         "--config=a --config b --discovery=true http, server --config a --config b",
         "-version, --version",
+        "-grab-election -enable-database-update=1 http, server --grab-election --enable-database-update=true",
+        "--grab-election=f http, server --grab-election=false",
     })
     void startsAsTheOldServiceScriptsSay(String old, String ours) {
         assertThat(LegacyArguments.translated(words(old))).isEqualTo(words(ours));

@@ -94,6 +94,22 @@ class BackendSettingsIT {
     }
 
     @Test
+    void aSingleNodeGivesWayToOrchestratorUnlessItOnlyObserves() throws Exception {
+        try (LocalNode node = onMysql(Map.of("LogMode", "single"))) {
+            OrchestratorWatchTest.check(node, server::execute, schema + ".active_node", "last_seen_active");
+
+            server.execute("UPDATE " + schema + ".active_node SET last_seen_active = NOW() + INTERVAL 1 HOUR");
+            node.restart();
+            assertThat(node.readModel().leadership().isLeader()).isFalse();
+            for (String mode : List.of("single", "shared")) {
+                node.restart(Map.of("LogMode", mode, "ObserveOnly", true));
+                leading(node);
+                assertThat(node.readModel().node().trouble()).isEmpty();
+            }
+        }
+    }
+
+    @Test
     void aRefusalNamesItsKey() throws IOException {
         for (Map.Entry<String, ?> setting : List.of(
                 Map.entry("SkipOrchestratorDatabaseUpdate", true),

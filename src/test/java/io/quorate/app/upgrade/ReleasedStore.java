@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.quorate.sandbox.FreePort;
 import io.quorate.sandbox.SandboxServer;
 import io.quorate.sandbox.ServerDistribution;
 import io.quorate.sandbox.ServerSpec;
@@ -40,11 +41,6 @@ enum ReleasedStore {
         return this == SINGLE_MYSQL || this == RAFT_MYSQL;
     }
 
-    /** The Raft membership in the archive names this port. */
-    int raftPort() {
-        return isMysql() ? 15870 : 28151;
-    }
-
     String schema() {
         return name().toLowerCase(Locale.ROOT);
     }
@@ -61,7 +57,8 @@ enum ReleasedStore {
 
     /** Writes the configuration of a node whose data is in {@code folder/data}. */
     Path configure(Path folder, Optional<SandboxServer> mysql) throws IOException {
-        String address = "127.0.0.1:" + raftPort();
+        // The address in the archived membership. The only member never connects to itself, so it can bind any port.
+        String address = "127.0.0.1:" + (isMysql() ? 15870 : 28151);
         ObjectNode keys = new ObjectMapper()
                 .createObjectNode()
                 .put("ListenAddress", "127.0.0.1:0")
@@ -75,7 +72,8 @@ enum ReleasedStore {
         if (isRaft()) {
             keys.put("RaftEnabled", true)
                     .put("NodeId", "n1")
-                    .put("RaftBind", address)
+                    .put("RaftAdvertise", address)
+                    .put("RaftBind", "127.0.0.1:" + FreePort.take())
                     .put("RaftDataDir", folder.resolve("data").toString())
                     .put("RaftKeepEntries", 0);
         }

@@ -14,7 +14,6 @@ import io.quorate.config.Surroundings;
 import io.quorate.sandbox.SandboxServer;
 import io.quorate.statemachine.StateCodec;
 import java.io.IOException;
-import java.net.ServerSocket;
 import java.nio.file.FileSystem;
 import java.nio.file.FileSystems;
 import java.nio.file.Files;
@@ -38,11 +37,7 @@ class ReleasedStoresTest {
     }
 
     static void check(ReleasedStore store, Path folder, Optional<SandboxServer> backend) throws Exception {
-        if (store.isRaft()) {
-            await().atMost(Duration.ofMinutes(2))
-                    .ignoreExceptions()
-                    .untilAsserted(() -> new ServerSocket(store.raftPort()).close());
-        }
+
         // The audit record of the new write would change the state at an unknown time.
         Path noAudit = Files.writeString(folder.resolve("no-audit.json"), "{\"AuditToBackendDB\": false}");
         Configuration configuration = new ConfigurationLoader(Surroundings.ofProcess())

@@ -1,0 +1,77 @@
+package io.quorate.app.command;
+
+import io.quorate.service.backup.Backup;
+import java.io.IOException;
+import java.io.InputStream;
+import java.nio.channels.FileChannel;
+import java.nio.file.Files;
+import java.nio.file.LinkOption;
+import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
+import java.util.concurrent.Callable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+import picocli.CommandLine.Spec;
+
+/** {@code quorate backup}. The file appears under its name only when it is complete, verified and on disk. */
+@Command(name = "backup", mixinStandardHelpOptions = true, description = "Saves the state of a running node to a file.")
+public final class BackupCommand implements Callable<Integer> {
+
+    @Spec
+    @SuppressWarnings("NullAway.Init") // picocli sets it before call()
+    private CommandSpec spec;
+
+    @Mixin
+    private NodeClient node = new NodeClient();
+
+    @Parameters(paramLabel = "FILE", description = "The file to write.")
+    private Path file = Path.of("");
+
+    @Option(names = "--overwrite", description = "Replaces the file if it exists.")
+    private boolean overwrites;
+
+    @Option(names = "--stale", description = "Works without a leader; recent changes may be missing.")
+    private boolean mayBeStale;
+
+    @Override
+    public Integer call() throws IOException, InterruptedException {
+        Path folder = file.toAbsolutePath().getParent();
+        if (folder == null || (Files.exists(file) && !Files.isRegularFile(file, LinkOption.NOFOLLOW_LINKS))) {
+            throw new IOException(file + " is not a regular file; name the file to write");
+        }
+        if (Files.exists(file) && !overwrites) {
+            throw new IOException(file + " exists; choose another name or add --overwrite");
+        }
+        if (!Files.isDirectory(folder) || !Files.isWritable(folder)) {
+            throw new IOException("cannot write " + file + ": " + folder + " is not a writable directory");
+        }
+        Path draft = Files.createTempFile(folder, ".quorate-backup-", ".part");
+        try {
+            node.download("/backup?stale=" + mayBeStale, draft);
+            try (InputStream in = Files.newInputStream(draft)) {
+                Backup.verify(in);
+            } catch (Backup.Unreadable e) {
+                throw new IOException(
+                        node.base() + " sent no intact backup, and " + file
+                                + " was not written; check the node's log and try again",
+                        e);
+            }
+            sync(draft);
+            Files.move(draft, file, StandardCopyOption.ATOMIC_MOVE);
+            sync(folder);
+        } finally {
+            Files.deleteIfExists(draft);
+        }
+        spec.commandLine().getOut().println("Saved " + file + " (" + Files.size(file) + " bytes)");
+        return 0;
+    }
+
+    private static void sync(Path path) throws IOException {
+        try (FileChannel channel = FileChannel.open(path)) {
+            channel.force(true);
+        }
+    }
+}

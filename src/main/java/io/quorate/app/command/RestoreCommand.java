@@ -1,0 +1,74 @@
+package io.quorate.app.command;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import io.quorate.service.backup.Backup;
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.PrintWriter;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.concurrent.Callable;
+import java.util.stream.Collectors;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+import picocli.CommandLine.Spec;
+
+/** {@code quorate restore}. */
+@Command(
+        name = "restore",
+        mixinStandardHelpOptions = true,
+        description = "Restores a backup into a running node. By default it only adds what is missing.")
+public final class RestoreCommand implements Callable<Integer> {
+
+    @Spec
+    @SuppressWarnings("NullAway.Init") // picocli sets it before call()
+    private CommandSpec spec;
+
+    @Mixin
+    private NodeClient node = new NodeClient();
+
+    @Parameters(paramLabel = "FILE", description = "A file from quorate backup.")
+    private Path file = Path.of("");
+
+    @Option(names = "--replace", description = "Also overwrites and removes entries that differ from the backup.")
+    private boolean replaces;
+
+    @Option(names = "--dry-run", description = "Reports what would change, and changes nothing.")
+    private boolean isDryRun;
+
+    @Override
+    public Integer call() throws IOException, InterruptedException {
+        if (!Files.isRegularFile(file) || !Files.isReadable(file)) {
+            throw new IOException(file + " is not a readable file; check the name and the permissions");
+        }
+        try (InputStream in = Files.newInputStream(file)) {
+            Backup.verify(in);
+        } catch (Backup.Unreadable e) {
+            throw new IOException(file + ": " + e.getMessage() + ". Nothing was changed", e);
+        }
+        JsonNode report = node.upload("/restore?replace=" + replaces + "&dryRun=" + isDryRun, file);
+        PrintWriter out = spec.commandLine().getOut();
+        out.println(
+                "Backup of " + report.path("takenAt").asText() + (isDryRun ? " (dry run: nothing was changed)" : ""));
+        out.println("Restored: " + counts(report.path("restored")));
+        if (replaces) {
+            out.println("Removed: " + counts(report.path("removed")));
+        }
+        if (!report.path("kept").isEmpty()) {
+            out.println("Kept, although the backup differs (see --replace): " + counts(report.path("kept")));
+        }
+        report.path("warnings").forEach(warning -> out.println("Warning: " + warning.asText()));
+        return 0;
+    }
+
+    private static String counts(JsonNode byKind) {
+        return byKind.isEmpty()
+                ? "nothing"
+                : byKind.properties().stream()
+                        .map(kind -> kind.getKey() + "=" + kind.getValue())
+                        .collect(Collectors.joining(", "));
+    }
+}

@@ -1,0 +1,165 @@
+package io.quorate.app.log;
+
+import io.quorate.api.v2.RestoreDocument;
+import io.quorate.journal.sqlite.BackupTable;
+import io.quorate.service.backup.Backup;
+import io.quorate.service.backup.Restore;
+import java.io.ByteArrayInputStream;
+import java.io.ByteArrayOutputStream;
+import java.io.IOException;
+import java.io.OutputStream;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
+import java.sql.SQLException;
+import java.util.List;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.UUID;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Keeps a backup in {@code SQLite3DataFile}, so that a dump of that file holds the state, and restores one that it finds
+ * there. A marker file beside the journal names the last backup written, which tells a loaded dump from the node's own
+ * backup. For one thread.
+ */
+final class DataFileBackup implements AutoCloseable {
+
+    private static final Logger LOG = LoggerFactory.getLogger(DataFileBackup.class);
+
+    private final Path file;
+    private final Path marker;
+    private final boolean isRaft;
+    private final BackupTable table;
+    private Optional<BackupTable.Version> last;
+    private boolean isRestoring;
+
+    /** Call before the journal is opened. */
+    DataFileBackup(Path file, Path journal, boolean isRaft) {
+        this.file = file;
+        this.marker = Path.of(journal + ".backup-id");
+        this.isRaft = isRaft;
+        this.table = new BackupTable(file);
+        this.last = readMarker(journal);
+    }
+
+    private Optional<BackupTable.Version> readMarker(Path journal) {
+        try {
+            if (Files.notExists(journal)) {
+                Files.deleteIfExists(marker);
+            }
+            List<String> lines = Files.readAllLines(marker);
+            return Optional.of(
+                    new BackupTable.Version(UUID.fromString(lines.get(0)).toString(), Long.parseLong(lines.get(1))));
+        } catch (IOException | IllegalArgumentException | IndexOutOfBoundsException missingOrTorn) {
+            // Without a marker, only an empty store is restored into.
+            return Optional.empty();
+        }
+    }
+
+    private void mark(BackupTable.Version version) throws IOException {
+        // An outdated time is harmless after a power failure; an outdated journal ID would cause a restore.
+        boolean isNewId =
+                last.filter(known -> known.journal().equals(version.journal())).isEmpty();
+        Files.writeString(
+                marker,
+                version.journal() + "\n" + version.millis() + "\n",
+                StandardOpenOption.CREATE,
+                StandardOpenOption.TRUNCATE_EXISTING,
+                isNewId ? StandardOpenOption.SYNC : StandardOpenOption.WRITE);
+        last = Optional.of(version);
+    }
+
+    /**
+     * Restores the backup in the file into an empty store, or on a single node whose file was replaced. The log must have
+     * caught up.
+     *
+     * @return whether the backup in the file may now be overwritten
+     */
+    boolean restoreIfNeeded(Restore restore) throws SQLException, IOException {
+        Optional<BackupTable.Version> found = table.version();
+        if (found.isEmpty() || isOwn(found.get())) {
+            return true;
+        }
+        boolean isEmpty = restore.isStoreEmpty();
+        boolean isReplaced = !isRaft && last.isPresent();
+        if (!isEmpty && !isReplaced && !isRestoring) {
+            if (last.isEmpty()) {
+                Path copy = newFile(".unused-");
+                try (OutputStream out = Files.newOutputStream(copy)) {
+                    table.copyTo(out);
+                }
+                LOG.info(
+                        "The backup in {} is not restored, because the store is not empty; it is saved as {}",
+                        file,
+                        copy);
+            }
+            return true;
+        }
+        if (!isRestoring && !restore.log().leadership().isLeader()) {
+            return false;
+        }
+        ByteArrayOutputStream bytes = new ByteArrayOutputStream();
+        table.copyTo(bytes);
+        Backup backup = Backup.read(new ByteArrayInputStream(bytes.toByteArray()));
+        if (!isRestoring) {
+            beginRestore(restore, isEmpty);
+        }
+        RestoreDocument report = restore.run(backup, isReplaced && !isEmpty);
+        // Also if the file turns out to be unwritable, the next start must not restore again.
+        mark(found.get());
+        LOG.warn(
+                "Restored the backup of {} from {}: wrote {}, removed {}",
+                report.takenAt(),
+                file,
+                report.restored(),
+                report.removed());
+        report.warnings().forEach(warning -> LOG.warn("{}", warning));
+        return true;
+    }
+
+    private void beginRestore(Restore restore, boolean isEmpty) throws IOException {
+        if (!isEmpty) {
+            Path copy = newFile(".before-restore-");
+            Backup.of(restore.log().state(), restore.clock().instant())
+                    .writeTo(Files.newOutputStream(copy, StandardOpenOption.SYNC));
+            LOG.warn("{} was replaced; the previous state is saved as {}", file, copy);
+        }
+        // After a crash, a single node finds the file replaced and repeats the restore.
+        mark(new BackupTable.Version(UUID.randomUUID().toString(), 0));
+        isRestoring = true;
+    }
+
+    private boolean isOwn(BackupTable.Version found) {
+        return last.filter(own -> own.journal().equals(found.journal()) && own.millis() <= found.millis())
+                .isPresent();
+    }
+
+    private Path newFile(String infix) throws IOException {
+        return Files.createTempFile(Objects.requireNonNull(file.getParent()), file.getFileName() + infix, ".backup");
+    }
+
+    /** Returns the size of the state before compression. */
+    int write(Backup backup) throws SQLException, IOException {
+        long now = backup.takenAt().toEpochMilli();
+        // A restored journal gets its own ID, so that a later dump of the same origin is recognized.
+        BackupTable.Version next = last.filter(own -> !isRestoring)
+                .map(own -> new BackupTable.Version(own.journal(), Math.max(own.millis() + 1, now)))
+                .orElseGet(() -> new BackupTable.Version(UUID.randomUUID().toString(), now));
+        int size = table.write(next, backup::writeTo);
+        mark(next);
+        isRestoring = false;
+        return size;
+    }
+
+    @Override
+    public void close() throws SQLException {
+        table.close();
+    }
+
+    @Override
+    public String toString() {
+        return file.toString();
+    }
+}

@@ -1,0 +1,102 @@
+package io.quorate.app.log;
+
+import com.typesafe.config.Config;
+import io.quorate.app.process.ErrorText;
+import io.quorate.concurrent.PeriodicTask;
+import io.quorate.config.Configuration;
+import io.quorate.config.mapping.ToJournal;
+import io.quorate.journal.mysql.MysqlConnections;
+import io.quorate.journal.mysql.OtherWriters;
+import io.quorate.journal.sqlite.DataFile;
+import io.quorate.journal.store.ElectionRow;
+import io.quorate.journal.store.Session;
+import io.quorate.journal.store.StoreSettings;
+import io.quorate.log.SingleNodeLog;
+import java.sql.SQLException;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Lets a single node lead only while no orchestrator or ham4db node holds the election row in the same database. */
+final class OrchestratorWatch {
+
+    private static final Logger LOG = LoggerFactory.getLogger(OrchestratorWatch.class);
+
+    private final SingleNodeLog log;
+    private final Optional<DataFile> sqlite;
+    private final Optional<MysqlConnections> mysql;
+    private final ScheduledExecutorService thread = PeriodicTask.onOwnThread("orchestrator-watch");
+    private final CompletableFuture<Void> checked = new CompletableFuture<>();
+    private @Nullable Session session;
+    private boolean isFailing;
+    private volatile Optional<String> objection = Optional.empty();
+
+    /** Call before the log starts: the node does not lead until the first check. */
+    OrchestratorWatch(Configuration configuration, Config akka, SingleNodeLog log) {
+        this.log = log;
+        this.sqlite = ToJournal.dataFile(configuration).map(DataFile::new);
+        this.mysql = ToJournal.isMysql(configuration)
+                ? Optional.of(new MysqlConnections(StoreSettings.from(akka.getConfig("quorate.journal.store"))
+                        .mysql()))
+                : Optional.empty();
+        log.allowLeading(false);
+    }
+
+    /** Completes after the first check. */
+    CompletionStage<Void> start() {
+        var unused = thread.scheduleWithFixedDelay(this::check, 0, 1, TimeUnit.SECONDS);
+        return checked;
+    }
+
+    Optional<String> objection() {
+        return objection;
+    }
+
+    void stop() {
+        thread.execute(this::disconnect);
+        thread.shutdown();
+    }
+
+    private void check() {
+        try {
+            Optional<String> found = holder().map(ElectionRow::objection);
+            if (!found.equals(objection)) {
+                found.ifPresentOrElse(
+                        reason -> LOG.warn("This node does not lead: {}", reason),
+                        () -> LOG.info("The election row is no longer held; this node leads"));
+            }
+            objection = found;
+            isFailing = false;
+        } catch (SQLException | RuntimeException e) {
+            if (!isFailing) {
+                LOG.warn("Cannot read orchestrator's election row; the last result applies: {}", ErrorText.of(e));
+            }
+            isFailing = true;
+            disconnect();
+        }
+        log.allowLeading(objection.isEmpty());
+        checked.complete(null);
+    }
+
+    private Optional<String> holder() throws SQLException {
+        if (mysql.isEmpty()) {
+            return sqlite.isEmpty() ? Optional.empty() : sqlite.get().orchestrator();
+        }
+        if (session == null) {
+            session = new Session(mysql.get().open());
+        }
+        return OtherWriters.orchestrator(session);
+    }
+
+    private void disconnect() {
+        if (session != null) {
+            MysqlConnections.cut(session.connection());
+            session = null;
+        }
+    }
+}

@@ -1,0 +1,153 @@
+package io.quorate.http.v2.live;
+
+import akka.actor.typed.ActorSystem;
+import akka.http.javadsl.model.ContentTypes;
+import akka.http.javadsl.model.HttpEntities;
+import akka.http.javadsl.model.HttpMethods;
+import akka.http.javadsl.model.HttpResponse;
+import akka.http.javadsl.model.headers.RawHeader;
+import akka.stream.javadsl.Source;
+import akka.stream.javadsl.StreamConverters;
+import akka.util.ByteString;
+import io.quorate.api.v2.ProblemCode;
+import io.quorate.api.v2.RestoreDocument;
+import io.quorate.api.v2.Wire;
+import io.quorate.http.Answer;
+import io.quorate.http.ApiRequest;
+import io.quorate.http.HttpThreads;
+import io.quorate.http.RequestIds;
+import io.quorate.http.Settings;
+import io.quorate.http.routing.EndpointTable;
+import io.quorate.http.v2.Call;
+import io.quorate.http.v2.Elsewhere;
+import io.quorate.http.v2.Endpoint;
+import io.quorate.http.v2.Reply;
+import io.quorate.service.Rejected;
+import io.quorate.service.backup.Backup;
+import io.quorate.service.backup.Restore;
+import io.quorate.service.port.Ports;
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.OutputStream;
+import java.time.Duration;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.Semaphore;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Streams a backup out of the node and into it. */
+public final class BackupRoutes {
+
+    private static final Logger LOG = LoggerFactory.getLogger(BackupRoutes.class);
+    private static final Duration LONGEST_STALL = Duration.ofSeconds(30);
+
+    private final ActorSystem<?> system;
+    private final Ports ports;
+    private final String primaryPrefix;
+
+    /** A restore holds a second state in memory. */
+    private final Semaphore restoring = new Semaphore(1);
+
+    public BackupRoutes(ActorSystem<?> system, Ports ports, Settings settings) {
+        this.system = system;
+        this.ports = ports;
+        this.primaryPrefix = settings.forServices().keyPrefix();
+    }
+
+    public void addTo(EndpointTable table) {
+        table.described(
+                HttpMethods.GET,
+                "v2/backup",
+                EndpointTable.Effect.READS_FOR_WRITERS,
+                EndpointTable.Place.HERE,
+                this::backup);
+        table.described(
+                HttpMethods.POST,
+                "v2/restore",
+                EndpointTable.Effect.CHANGES,
+                EndpointTable.Place.LEADER,
+                request -> CompletableFuture.supplyAsync(() -> restore(request), HttpThreads.blocking(system)));
+    }
+
+    private static Call checked(Endpoint endpoint, ApiRequest request) {
+        return new Call(
+                endpoint,
+                request.http(),
+                request.path(),
+                new byte[0],
+                request.user(),
+                request.caller().mayWrite(),
+                request.id());
+    }
+
+    private CompletionStage<Void> caughtUp() {
+        return ports.seat()
+                .map(seat -> seat.group().readBarrier())
+                .orElseGet(() -> CompletableFuture.completedFuture(null));
+    }
+
+    private CompletionStage<Answer> backup(ApiRequest request) {
+        boolean mayBeStale = checked(Elsewhere.BACKUP, request).isSet("stale");
+        return (mayBeStale ? CompletableFuture.<Void>completedFuture(null) : caughtUp()).thenApply(done -> {
+            Backup backup = Backup.of(ports.log().state(), ports.clock().instant());
+            Source<ByteString, ?> bytes = StreamConverters.asOutputStream(LONGEST_STALL)
+                    .mapMaterializedValue(
+                            out -> CompletableFuture.runAsync(() -> send(backup, out), HttpThreads.blocking(system)));
+            return Answer.raw(HttpResponse.create()
+                    .addHeader(RawHeader.create("Cache-Control", "no-store"))
+                    .withEntity(HttpEntities.createChunked(ContentTypes.APPLICATION_OCTET_STREAM, bytes)));
+        });
+    }
+
+    private static void send(Backup backup, OutputStream out) {
+        try {
+            backup.writeTo(out);
+        } catch (IOException e) {
+            LOG.info("A backup download was interrupted: {}", e.getMessage());
+        }
+    }
+
+    private Answer restore(ApiRequest request) {
+        boolean isOnlyRestore = restoring.tryAcquire();
+        try (InputStream body = request.http()
+                .entity()
+                .withoutSizeLimit()
+                .getDataBytes()
+                .runWith(StreamConverters.asInputStream(LONGEST_STALL), system)) {
+            try {
+                if (!isOnlyRestore) {
+                    throw new Rejected(ProblemCode.REFUSED_BY_STATE, "another restore is running; wait for it to end");
+                }
+                return restore(checked(Elsewhere.RESTORE, request), Backup.read(body));
+            } catch (Backup.Unreadable | Rejected e) {
+                // Closing an unread body would reset the connection before the client has the answer.
+                body.transferTo(OutputStream.nullOutputStream());
+                throw e;
+            }
+        } catch (IOException e) {
+            throw new Rejected(
+                    ProblemCode.INVALID_BODY,
+                    "nothing was changed: " + e.getMessage(),
+                    "Send an intact file from quorate backup.");
+        } finally {
+            if (isOnlyRestore) {
+                restoring.release();
+            }
+        }
+    }
+
+    private Answer restore(Call call, Backup backup) {
+        caughtUp().toCompletableFuture().join();
+        Restore restore = new Restore(ports.log(), ports.operations().questions()::probe, primaryPrefix, ports.clock());
+        RestoreDocument report = call.isDryRun()
+                ? restore.preview(backup, call.isSet("replace"))
+                : restore.run(backup, call.isSet("replace"));
+        Answer answer = Answer.json(
+                        Wire.bytes(report),
+                        "Restored the backup of " + report.takenAt() + ": wrote " + report.restored() + ", removed "
+                                + report.removed())
+                .withHeader(RawHeader.create(RequestIds.HEADER, call.id()));
+        return call.isDryRun() ? answer.withHeader(RawHeader.create(Reply.TRIED, "true")) : answer;
+    }
+}

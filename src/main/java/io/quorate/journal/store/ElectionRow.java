@@ -1,0 +1,49 @@
+package io.quorate.journal.store;
+
+import java.sql.SQLException;
+import java.util.Optional;
+import java.util.function.UnaryOperator;
+
+/** The row by which orchestrator or ham4db elects its active node when it runs without Raft. */
+public enum ElectionRow {
+    ORCHESTRATOR("orchestrator", "active_node", "last_seen_active"),
+    HAM4DB("ham4db", "ham_node_active", "last_seen_active_timestamp");
+
+    /** Twice orchestrator's lease, so that a change of its active node does not look like its end. */
+    public static final int LIVE_SECONDS = 10;
+
+    private final String program;
+    private final String table;
+    private final String renewedAt;
+
+    ElectionRow(String program, String table, String renewedAt) {
+        this.program = program;
+        this.table = table;
+        this.renewedAt = renewedAt;
+    }
+
+    public String table() {
+        return table;
+    }
+
+    /**
+     * The program and host that hold the row now. The table must exist.
+     *
+     * @param ageOf gives the SQL expression for the age of a timestamp column, in seconds
+     */
+    public Optional<String> holder(Session session, UnaryOperator<String> ageOf) throws SQLException {
+        return session
+                .query(
+                        "SELECT hostname FROM " + table + " WHERE hostname <> '' AND " + ageOf.apply(renewedAt) + " <= "
+                                + LIVE_SECONDS,
+                        row -> program + " on " + row.getString(1))
+                .stream()
+                .findFirst();
+    }
+
+    /** Why Quorate does not lead beside this holder, with the remedy. */
+    public static String objection(String holder) {
+        return holder
+                + " holds the election row in the backend database; stop all its nodes to let Quorate lead, or set ObserveOnly";
+    }
+}

@@ -1,0 +1,164 @@
+package io.quorate.service.backup;
+
+import io.quorate.statemachine.ClusterState;
+import io.quorate.statemachine.Formats;
+import io.quorate.statemachine.Registrations;
+import io.quorate.statemachine.StateCodec;
+import java.io.BufferedOutputStream;
+import java.io.DataInputStream;
+import java.io.DataOutputStream;
+import java.io.EOFException;
+import java.io.FilterInputStream;
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.OutputStream;
+import java.nio.charset.StandardCharsets;
+import java.time.Instant;
+import java.util.Arrays;
+import java.util.Objects;
+import java.util.TreeMap;
+import java.util.zip.Deflater;
+import java.util.zip.GZIPInputStream;
+import java.util.zip.GZIPOutputStream;
+import java.util.zip.ZipException;
+
+/**
+ * The replicated state at one instant. The file is a gzip stream, whose checksum and length detect damage, of a header and
+ * the state as a snapshot encodes it.
+ */
+public record Backup(Instant takenAt, ClusterState state) {
+
+    private static final byte[] MAGIC = "quorate-backup-1".getBytes(StandardCharsets.US_ASCII);
+    private static final int BUFFER = 64 * 1024;
+
+    /** The bytes are not a backup that this process can load. */
+    public static final class Unreadable extends IOException {
+        private static final long serialVersionUID = 1;
+
+        Unreadable(String message) {
+            super(message);
+        }
+    }
+
+    /** Leaves out the access tokens, so that a backup does not grant access. */
+    public static Backup of(ClusterState s, Instant now) {
+        Registrations all = s.registrations();
+        return new Backup(
+                now,
+                new ClusterState(
+                        s.fleet(),
+                        s.notes(),
+                        s.recoveries(),
+                        s.keyValues(),
+                        new Registrations(all.pools(), all.hostAttributes(), all.injectedMarkers(), new TreeMap<>()),
+                        s.audits(),
+                        s.topologies(),
+                        s.operations(),
+                        s.clusters(),
+                        s.activatedFormat()));
+    }
+
+    /** Closes the stream, and returns the size before compression. */
+    public int writeTo(OutputStream target) throws IOException {
+        try (DataOutputStream out = new DataOutputStream(new BufferedOutputStream(new FastGzip(target)))) {
+            out.write(MAGIC);
+            out.writeInt(Formats.CURRENT);
+            out.writeLong(takenAt.toEpochMilli());
+            out.writeLong(state.keyValues().bytes());
+            StateCodec.encode(state, out);
+            return out.size();
+        }
+    }
+
+    /** Leaves the stream open. Refuses a state that would take more than a quarter of the heap. */
+    public static Backup read(InputStream source) throws IOException {
+        return read(source, Runtime.getRuntime().maxMemory() / 4);
+    }
+
+    static Backup read(InputStream source, long maxBytes) throws IOException {
+        return unpack(source, maxBytes, in -> {
+            int format = in.readInt();
+            Instant takenAt = Instant.ofEpochMilli(in.readLong());
+            long keyBytes = in.readLong();
+            Unreadable problem;
+            if (format > Formats.CURRENT) {
+                problem = new Unreadable("the backup has log format " + format + " and this version supports up to "
+                        + Formats.CURRENT + "; upgrade Quorate");
+            } else if (keyBytes > maxBytes) {
+                problem = tooLarge(maxBytes);
+            } else {
+                try {
+                    return new Backup(takenAt, Objects.requireNonNull(StateCodec.decodeState(in)));
+                } catch (RuntimeException e) {
+                    // The decoder's message may quote stored values.
+                    problem = new Unreadable("the state in the backup cannot be decoded; use another backup");
+                }
+            }
+            // Damage is the likelier cause, and shows at the end of the stream.
+            in.transferTo(OutputStream.nullOutputStream());
+            throw problem;
+        });
+    }
+
+    /** Checks the header and the checksum in constant memory. Leaves the stream open. */
+    public static void verify(InputStream source) throws IOException {
+        int unused = unpack(source, Long.MAX_VALUE, DataInputStream::readInt);
+    }
+
+    private interface Content<T> {
+        T read(DataInputStream in) throws IOException;
+    }
+
+    private static <T> T unpack(InputStream source, long maxBytes, Content<T> content) throws IOException {
+        try (GZIPInputStream gzip = new GZIPInputStream(new Limited(source, maxBytes), BUFFER)) {
+            DataInputStream in = new DataInputStream(new Limited(gzip, maxBytes));
+            if (!Arrays.equals(in.readNBytes(MAGIC.length), MAGIC)) {
+                throw new ZipException("unknown header");
+            }
+            T result = content.read(in);
+            in.transferTo(OutputStream.nullOutputStream());
+            return result;
+        } catch (EOFException e) {
+            throw new Unreadable("the backup is truncated; copy it again or use another backup");
+        } catch (ZipException e) {
+            throw new Unreadable(
+                    "the backup is damaged or was not written by Quorate (" + e.getMessage() + "); use another backup");
+        }
+    }
+
+    private static Unreadable tooLarge(long maxBytes) {
+        return new Unreadable("the backup needs more than " + maxBytes / (1024 * 1024)
+                + " MiB, a quarter of the heap; raise -Xmx in QUORATE_JAVA_OPTS");
+    }
+
+    private static final class FastGzip extends GZIPOutputStream {
+        FastGzip(OutputStream out) throws IOException {
+            super(out, BUFFER);
+            def.setLevel(Deflater.BEST_SPEED);
+        }
+    }
+
+    /** Limits bulk reads, and stays open when a decoder closes it. */
+    private static final class Limited extends FilterInputStream {
+        private final long maxBytes;
+        private long count;
+
+        Limited(InputStream in, long maxBytes) {
+            super(in);
+            this.maxBytes = maxBytes;
+        }
+
+        @Override
+        public int read(byte[] buffer, int offset, int length) throws IOException {
+            int read = in.read(buffer, offset, length);
+            count += Math.max(0, read);
+            if (count > maxBytes) {
+                throw tooLarge(maxBytes);
+            }
+            return read;
+        }
+
+        @Override
+        public void close() {}
+    }
+}

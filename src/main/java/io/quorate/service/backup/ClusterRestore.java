@@ -1,0 +1,138 @@
+package io.quorate.service.backup;
+
+import io.quorate.model.ClusterDowntime;
+import io.quorate.model.Instance;
+import io.quorate.model.InstanceKey;
+import io.quorate.statemachine.ClusterBook;
+import io.quorate.statemachine.ClusterChange;
+import io.quorate.statemachine.NoteChange;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.function.Function;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/** Restores each cluster's ID, alias, policy and downtime under the name of its current primary. */
+final class ClusterRestore {
+
+    private final RestorePlan plan;
+    private final LiveServers servers;
+    private final ClusterBook current;
+    private final Map<InstanceKey, String> clusterOf = new HashMap<>();
+    private final Set<String> restoredNames = new HashSet<>();
+
+    ClusterRestore(RestorePlan plan, LiveServers servers) {
+        this.plan = plan;
+        this.servers = servers;
+        this.current = plan.current.clusters();
+        current.byName().forEach((name, entry) -> entry.members().forEach(key -> clusterOf.put(key, name)));
+    }
+
+    void addClusters() {
+        Map<String, ClusterBook.Entry> saved = plan.saved.clusters().byName();
+        servers.prefetch(
+                RestorePlan.only(saved, (name, entry) -> recordedName(entry).isEmpty()).keySet().stream()
+                        .flatMap(name -> InstanceKey.parse(name).stream()));
+        saved.forEach((name, entry) -> add(
+                name,
+                entry,
+                recordedName(entry).or(() -> livePrimary(name, entry)).orElse(name)));
+        // A cluster can get an alias before it gets an ID.
+        for (String name : plan.saved.notes().aliasOverrides().keySet()) {
+            if (!saved.containsKey(name) && restoredNames.add(name)) {
+                addAlias(name, name);
+            }
+        }
+    }
+
+    /** The current cluster with the same ID, or else the one with a live primary and most of its servers. */
+    private Optional<String> recordedName(ClusterBook.Entry saved) {
+        return current.nameOf(saved.id())
+                .or(() -> saved.members().stream()
+                        .flatMap(key -> Stream.ofNullable(clusterOf.get(key)))
+                        .collect(Collectors.groupingBy(Function.identity(), TreeMap::new, Collectors.counting()))
+                        .entrySet()
+                        .stream()
+                        .max(Comparator.comparing((Map.Entry<String, Long> share) -> isPrimary(share.getKey()))
+                                .thenComparing(Map.Entry::getValue))
+                        .map(Map.Entry::getKey));
+    }
+
+    private boolean isPrimary(String name) {
+        return InstanceKey.parse(name).filter(servers::isPrimary).isPresent();
+    }
+
+    /** An alias on a replaced primary that is writable again would send clients to that server. */
+    private Optional<String> livePrimary(String name, ClusterBook.Entry saved) {
+        if (isPrimary(name)) {
+            return Optional.of(name);
+        }
+        servers.prefetch(saved.members().stream());
+        return saved.members().stream()
+                .flatMap(key -> Stream.concat(Stream.of(key), servers.get(key).flatMap(Instance::above).stream()))
+                .filter(servers::isPrimary)
+                .max(Comparator.comparingInt(
+                        key -> servers.get(key).orElseThrow().replicas().size()))
+                .map(InstanceKey::toString);
+    }
+
+    private void add(String savedName, ClusterBook.Entry saved, String name) {
+        if (!restoredNames.add(name)) {
+            plan.warn("The cluster " + savedName + " is now part of " + name
+                    + "; its alias, policy and downtime are not restored");
+            return;
+        }
+        Optional<ClusterBook.Entry> present = current.named(name);
+        String id = present.orElse(saved).id();
+        if (present.isEmpty()) {
+            plan.add(new ClusterChange.Identify(
+                    name, id, saved.alias().equals(savedName) ? name : saved.alias(), saved.members()));
+            plan.count("clusters", 1);
+        }
+        addAlias(savedName, name);
+        plan.reconcile(
+                "policySettings",
+                saved.settings(),
+                present.map(ClusterBook.Entry::settings).orElseGet(TreeMap::new),
+                (setting, value) -> new ClusterChange.SetPolicy(id, false, new TreeMap<>(Map.of(setting, value))),
+                setting -> new ClusterChange.SetPolicy(id, false, new TreeMap<>(Map.of(setting, ""))));
+        plan.reconcile(
+                "clusterDowntimes",
+                asMap(id, downtime(saved)),
+                asMap(id, present.flatMap(this::downtime)),
+                (cluster, downtime) -> new ClusterChange.SetDowntime(cluster, Optional.of(downtime)),
+                cluster -> new ClusterChange.SetDowntime(cluster, Optional.empty()));
+    }
+
+    private Optional<ClusterDowntime> downtime(ClusterBook.Entry cluster) {
+        return cluster.downtime().filter(downtime -> downtime.isActiveAt(plan.now));
+    }
+
+    /** Removes no alias and moves none between clusters, since clients find their primary by it. */
+    private void addAlias(String savedName, String name) {
+        String alias = plan.saved.notes().aliasOverrides().get(savedName);
+        if (alias == null) {
+            return;
+        }
+        Map<String, String> overrides = plan.current.notes().aliasOverrides();
+        boolean isTaken = current.byName().entrySet().stream()
+                .anyMatch(other -> !other.getKey().equals(name)
+                        && overrides
+                                .getOrDefault(other.getKey(), other.getValue().alias())
+                                .equals(alias));
+        if (isTaken) {
+            plan.warn("The alias " + alias + " of " + name + " is not restored, because another cluster has it now");
+        } else if (!plan.toWrite("aliases", Map.of(name, alias), overrides).isEmpty()) {
+            plan.add(new NoteChange.SetAliasOverride(name, alias));
+        }
+    }
+
+    private static <V> Map<String, V> asMap(String key, Optional<V> value) {
+        return value.map(present -> Map.of(key, present)).orElse(Map.of());
+    }
+}

@@ -1,0 +1,58 @@
+package io.quorate.service.backup;
+
+import io.quorate.model.Instance;
+import io.quorate.model.InstanceKey;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.Semaphore;
+import java.util.function.Function;
+import java.util.stream.Stream;
+
+/** The servers as they are during one restore. Each is probed at most once. Blocks; for one thread. */
+final class LiveServers {
+
+    /** Probes share their threads with recoveries. */
+    private static final int MAX_PROBES = 16;
+
+    private final Function<InstanceKey, CompletionStage<Optional<Instance>>> probe;
+    private final Map<InstanceKey, CompletableFuture<Optional<Instance>>> results = new HashMap<>();
+    private final Semaphore slots = new Semaphore(MAX_PROBES);
+
+    LiveServers(Function<InstanceKey, CompletionStage<Optional<Instance>>> probe) {
+        this.probe = probe;
+    }
+
+    /** Starts probes in parallel. */
+    void prefetch(Stream<InstanceKey> keys) {
+        keys.forEach(key -> results.computeIfAbsent(key, this::start));
+    }
+
+    /** Empty if the server is unreachable. */
+    Optional<Instance> get(InstanceKey key) {
+        return results.computeIfAbsent(key, this::start).join();
+    }
+
+    private CompletableFuture<Optional<Instance>> start(InstanceKey key) {
+        slots.acquireUninterruptibly();
+        return probe.apply(key)
+                .whenComplete((result, failure) -> slots.release())
+                .toCompletableFuture();
+    }
+
+    /** Whether the server accepts writes, does not replicate, and has a replica. */
+    boolean isPrimary(InstanceKey key) {
+        return get(key).filter(server -> !server.isReadOnly()
+                        && !server.isReplicating()
+                        && !server.replicas().isEmpty())
+                .isPresent();
+    }
+
+    /** Whether the server accepts writes or replicates. */
+    boolean isInService(InstanceKey key) {
+        return get(key).filter(server -> !server.isReadOnly() || server.isReplicating())
+                .isPresent();
+    }
+}

@@ -1,0 +1,156 @@
+package io.quorate.service.backup;
+
+import static io.quorate.service.backup.RestorePlan.only;
+
+import io.quorate.model.Downtime;
+import io.quorate.model.InstanceKey;
+import io.quorate.model.Maintenance;
+import io.quorate.operations.plan.gtid.ForgetErrant;
+import io.quorate.recovery.plan.IncompleteData;
+import io.quorate.statemachine.ClusterState;
+import io.quorate.statemachine.FleetChange;
+import io.quorate.statemachine.KeyValueChange;
+import io.quorate.statemachine.NoteChange;
+import io.quorate.statemachine.Notes;
+import io.quorate.statemachine.RegistrationChange;
+import io.quorate.statemachine.Registrations;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.TreeSet;
+
+/** Restores what operators and scripts have set for servers, and the key-value store. */
+record MetadataRestore(RestorePlan plan) {
+
+    /** Tags that record unfinished work on a server, which a leader would resume. */
+    private static final Set<String> WORK_TAGS = Set.of("isolation-fence", "forced-reconnect", ForgetErrant.KEPT);
+
+    /** Keys that describe this installation: its publication series and its Raft members. */
+    private static final Set<String> NODE_KEYS = Set.of("quorate/series", "raft/cluster");
+
+    private record Tag(InstanceKey server, String name) {}
+
+    void addServerMetadata() {
+        Notes saved = plan.saved.notes();
+        Notes current = plan.current.notes();
+        plan.reconcile(
+                "downtimes",
+                downtimes(saved),
+                downtimes(current),
+                (key, downtime) -> new NoteChange.BeginDowntime(downtime),
+                NoteChange.EndDowntime::new);
+        plan.reconcile(
+                "promotionRules",
+                saved.candidates(),
+                current.candidates(),
+                (key, rule) -> new NoteChange.RegisterCandidate(key, rule.rule(), rule.registeredAt()),
+                NoteChange.WithdrawCandidate::new);
+        Map<Tag, String> tags = tags(saved);
+        // A server that has lost data since the backup must not become a candidate again.
+        plan.reconcile(
+                "tags",
+                tags,
+                only(
+                        tags(current),
+                        (tag, value) -> tags.containsKey(tag) || !tag.name().equals(IncompleteData.TAG)),
+                (tag, value) -> new NoteChange.PutTag(tag.server(), tag.name(), value),
+                tag -> new NoteChange.DeleteTag(tag.server(), tag.name()));
+        plan.reconcile(
+                "unresolvedNames",
+                saved.unresolved(),
+                current.unresolved(),
+                NoteChange.SetUnresolvedName::new,
+                key -> new NoteChange.SetUnresolvedName(key, ""));
+        for (Maintenance m : saved.maintenances().values()) {
+            if (m.isActiveAt(plan.now) && !current.maintenances().containsKey(m.key())) {
+                plan.add(new NoteChange.BeginMaintenance(m.key(), m.owner(), m.reason(), m.begins(), m.ends()));
+                plan.count("maintenances", 1);
+            }
+        }
+    }
+
+    /** Without those of recoveries, which {@link HistoryRestore} checks against the servers. */
+    private Map<InstanceKey, Downtime> downtimes(Notes notes) {
+        return only(
+                notes.downtimes(),
+                (key, downtime) -> downtime.isActiveAt(plan.now)
+                        && !downtime.isLostInRecovery()
+                        && !plan.current
+                                .notes()
+                                .downtimes()
+                                .getOrDefault(key, downtime)
+                                .isLostInRecovery());
+    }
+
+    private static Map<Tag, String> tags(Notes notes) {
+        Map<Tag, String> all = new LinkedHashMap<>();
+        notes.tags().forEach((server, tags) -> tags.forEach((name, value) -> all.put(new Tag(server, name), value)));
+        return only(all, (tag, value) -> !WORK_TAGS.contains(tag.name()));
+    }
+
+    void addRegistrations() {
+        Registrations saved = plan.saved.registrations();
+        Registrations current = plan.current.registrations();
+        plan.reconcile(
+                "pools",
+                pools(saved),
+                pools(current),
+                (name, pool) ->
+                        new RegistrationChange.SubmitPool(name, pool.members(), pool.registeredAt(), pool.expiresAt()),
+                name -> new RegistrationChange.SubmitPool(name, new TreeSet<>(), plan.now, plan.now));
+        // The attributes without a host name the primary behind each cluster domain, which may have changed.
+        only(saved.hostAttributes(), (host, attributes) -> !host.equals(Registrations.NO_HOST))
+                .forEach((host, attributes) -> {
+                    for (var entry : plan.toWrite(
+                            "hostAttributes",
+                            attributes,
+                            current.hostAttributes().getOrDefault(host, new TreeMap<>()))) {
+                        plan.add(new RegistrationChange.PutHostAttribute(
+                                host,
+                                entry.getKey(),
+                                entry.getValue().value(),
+                                entry.getValue().submittedAt()));
+                    }
+                });
+    }
+
+    private Map<String, Registrations.Pool> pools(Registrations registrations) {
+        return only(registrations.pools(), (name, pool) -> plan.now.isBefore(pool.expiresAt()));
+    }
+
+    /** Forgets no server: today's primary may be newer than the backup. */
+    void addServers() {
+        List<InstanceKey> missing = plan.saved.fleet().known().stream()
+                .filter(key -> !plan.current.fleet().known().contains(key))
+                .toList();
+        plan.addBatches(missing, keys -> new FleetChange.Discover(new TreeSet<>(keys)));
+        plan.count("servers", missing.size());
+    }
+
+    void addKeys(String primaryPrefix) {
+        Map<String, String> saved = clientKeys(plan.saved, primaryPrefix);
+        Map<String, String> current = clientKeys(plan.current, primaryPrefix);
+        plan.addBatches(
+                plan.toRemove("keys", saved, current),
+                keys -> new KeyValueChange.WriteKeyValues(List.of(), new TreeMap<>(), new TreeSet<>(keys)));
+        plan.addBatches(plan.toWrite("keys", saved, current), entries -> {
+            SortedMap<String, String> pairs = new TreeMap<>();
+            entries.forEach(entry -> pairs.put(entry.getKey(), entry.getValue()));
+            return new KeyValueChange.PutKeyValues(pairs);
+        });
+    }
+
+    /** Without the published primaries, which the leader derives from the live topology. */
+    static Map<String, String> clientKeys(ClusterState state, String primaryPrefix) {
+        Map<String, String> pairs = new LinkedHashMap<>();
+        state.keyValues().entries().forEach((key, entry) -> {
+            if (!NODE_KEYS.contains(key) && !key.startsWith(primaryPrefix)) {
+                pairs.put(key, entry.value());
+            }
+        });
+        return pairs;
+    }
+}

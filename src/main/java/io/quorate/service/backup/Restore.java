@@ -1,0 +1,162 @@
+package io.quorate.service.backup;
+
+import io.quorate.api.v2.ProblemCode;
+import io.quorate.api.v2.RestoreDocument;
+import io.quorate.log.ChangeRejected;
+import io.quorate.log.ReplicatedLog;
+import io.quorate.model.Instance;
+import io.quorate.model.InstanceKey;
+import io.quorate.service.Failures;
+import io.quorate.service.Rejected;
+import io.quorate.statemachine.Change;
+import io.quorate.statemachine.ClusterState;
+import io.quorate.statemachine.FleetChange;
+import io.quorate.statemachine.Footprint;
+import io.quorate.statemachine.Formats;
+import io.quorate.statemachine.Notes;
+import io.quorate.statemachine.Outcome;
+import io.quorate.statemachine.RecoveryChange;
+import java.time.InstantSource;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.CompletionException;
+import java.util.concurrent.CompletionStage;
+import java.util.function.Function;
+
+/**
+ * Writes a backup into a running log. Whatever restrains recoveries is written before the servers, so that an interrupted
+ * restore is safe; repeating it completes it. Blocks.
+ *
+ * @param probe reads a server without discovering it; empty if it is unreachable
+ * @param primaryPrefix {@code KVClusterMasterPrefix}
+ */
+public record Restore(
+        ReplicatedLog log,
+        Function<InstanceKey, CompletionStage<Optional<Instance>>> probe,
+        String primaryPrefix,
+        InstantSource clock) {
+
+    /** Small changes are committed together, up to this size. */
+    private static final long PIPELINE_BYTES = 32 * 1024;
+
+    private static final int ATTEMPTS = 3;
+
+    /** Whether the state holds nothing that a client or discovery has put there. */
+    public boolean isStoreEmpty() {
+        ClusterState state = log.state();
+        return state.fleet().known().isEmpty()
+                && state.notes().equals(Notes.EMPTY)
+                && !state.recoveries().areDisabled()
+                && state.recoveries().recoveries().isEmpty()
+                && MetadataRestore.clientKeys(state, primaryPrefix).isEmpty();
+    }
+
+    /** What {@link #run} would do. */
+    public RestoreDocument preview(Backup backup, boolean replaces) {
+        return plan(backup, replaces, new LiveServers(probe)).report();
+    }
+
+    /**
+     * Fails with {@link Rejected} if a change is not committed.
+     *
+     * @param replaces whether to overwrite and remove current entries, rather than only add missing ones
+     */
+    public RestoreDocument run(Backup backup, boolean replaces) {
+        LiveServers servers = new LiveServers(probe);
+        // The first plan waits for the probes, during which the state can change.
+        RestorePlan unused = plan(backup, replaces, servers);
+        RestorePlan plan = plan(backup, replaces, servers);
+        Optional<String> refusal = commit(plan.changes());
+        // Discovery may have identified a cluster meanwhile, or retired one whose servers were not known yet.
+        for (int attempt = 1; attempt < ATTEMPTS; attempt++) {
+            RestorePlan clusters = new RestorePlan(backup, log.state(), replaces, clock.instant());
+            new ClusterRestore(clusters, servers).addClusters();
+            refusal = commit((refusal.isPresent() ? plan(backup, replaces, servers) : clusters).changes());
+        }
+        if (refusal.isPresent()) {
+            throw incomplete(ProblemCode.REFUSED_BY_STATE, refusal.get());
+        }
+        return plan.report();
+    }
+
+    private RestorePlan plan(Backup backup, boolean replaces, LiveServers servers) {
+        RestorePlan plan = new RestorePlan(backup, log.state(), replaces, clock.instant());
+        MetadataRestore metadata = new MetadataRestore(plan);
+        HistoryRestore history = new HistoryRestore(plan, servers);
+        if (!plan.toWrite("recoveriesDisabled", disabled(plan.saved), disabled(plan.current))
+                .isEmpty()) {
+            plan.add(new RecoveryChange.SetRecoveriesDisabled(true));
+            plan.warn("Automatic recoveries are disabled, as in the backup; enable-global-recoveries enables them");
+        }
+        metadata.addServerMetadata();
+        history.addLostServerDowntimes();
+        if (log.supports(Formats.V3)) {
+            history.addFences();
+            history.addRecoveries();
+        } else {
+            plan.warn(
+                    "Recoveries and fences are not restored until every node supports log format 3; finish the upgrade and restore again");
+        }
+
+        new ClusterRestore(plan, servers).addClusters();
+        metadata.addServers();
+        metadata.addRegistrations();
+        history.addAudits();
+        history.addTopologies();
+        metadata.addKeys(primaryPrefix);
+        if (!plan.toRemove("recoveriesDisabled", disabled(plan.saved), disabled(plan.current))
+                .isEmpty()) {
+            plan.add(new RecoveryChange.SetRecoveriesDisabled(false));
+            plan.warn("Automatic recoveries are enabled, as in the backup");
+        }
+        return plan;
+    }
+
+    /** The global switch as an entry that exists while recoveries are disabled. */
+    private static Map<String, Boolean> disabled(ClusterState state) {
+        return state.recoveries().areDisabled() ? Map.of("global", true) : Map.of();
+    }
+
+    /** Returns the first refusal. */
+    private Optional<String> commit(List<Change> changes) {
+        List<String> refusals = new ArrayList<>();
+        List<CompletionStage<Outcome>> pending = new ArrayList<>();
+        long bytes = 0;
+        for (Change change : changes) {
+            if (bytes >= PIPELINE_BYTES || change instanceof FleetChange || change instanceof RecoveryChange) {
+                await(pending, refusals);
+                bytes = 0;
+            }
+            pending.add(log.propose(change));
+            bytes += Footprint.of(change);
+        }
+        await(pending, refusals);
+        return refusals.stream().findFirst();
+    }
+
+    private static void await(List<CompletionStage<Outcome>> pending, List<String> refusals) {
+        try {
+            for (CompletionStage<Outcome> proposal : pending) {
+                if (proposal.toCompletableFuture().join() instanceof Outcome.Refused refused) {
+                    refusals.add(refused.reason());
+                }
+            }
+            pending.clear();
+        } catch (CompletionException e) {
+            throw incomplete(
+                    e.getCause() instanceof ChangeRejected rejected
+                            ? Failures.code(rejected)
+                            : ProblemCode.OUTCOME_UNKNOWN,
+                    Failures.sentence(e));
+        }
+    }
+
+    private static Rejected incomplete(ProblemCode code, String reason) {
+        return new Rejected(
+                code,
+                "the restore is incomplete: " + reason + ". Repeating it is safe, and completes it",
+                "Remove the cause and restore again.");
+    }
+}

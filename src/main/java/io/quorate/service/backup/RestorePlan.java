@@ -1,0 +1,126 @@
+package io.quorate.service.backup;
+
+import io.quorate.api.v2.RestoreDocument;
+import io.quorate.statemachine.Change;
+import io.quorate.statemachine.ClusterState;
+import io.quorate.statemachine.Footprint;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.function.BiFunction;
+import java.util.function.BiPredicate;
+import java.util.function.Function;
+
+/** Collects the changes that bring a backup into the current state, and the report about them. */
+final class RestorePlan {
+
+    /** Leaves room for one more value of the largest size within the limit of a change. */
+    private static final long BATCH_BYTES = 256 * 1024;
+
+    final ClusterState saved;
+    final ClusterState current;
+    final Instant now;
+    private final Instant takenAt;
+    private final boolean replaces;
+    private final List<Change> changes = new ArrayList<>();
+    private final Map<String, Integer> restored = new TreeMap<>();
+    private final Map<String, Integer> removed = new TreeMap<>();
+    private final Map<String, Integer> kept = new TreeMap<>();
+    private final List<String> warnings = new ArrayList<>();
+
+    RestorePlan(Backup backup, ClusterState current, boolean replaces, Instant now) {
+        this.saved = backup.state();
+        this.takenAt = backup.takenAt();
+        this.current = current;
+        this.replaces = replaces;
+        this.now = now;
+    }
+
+    void add(Change change) {
+        changes.add(change);
+    }
+
+    void count(String kind, int entries) {
+        if (entries > 0) {
+            restored.merge(kind, entries, Integer::sum);
+        }
+    }
+
+    void warn(String warning) {
+        warnings.add(warning);
+    }
+
+    /** Adds a change for each entry to write and to remove. */
+    <K, V> void reconcile(
+            String kind,
+            Map<K, V> wanted,
+            Map<K, V> present,
+            BiFunction<K, V, Change> put,
+            Function<K, Change> remove) {
+        toRemove(kind, wanted, present).forEach(key -> add(remove.apply(key)));
+        toWrite(kind, wanted, present).forEach(entry -> add(put.apply(entry.getKey(), entry.getValue())));
+    }
+
+    /** Counts and returns the missing entries and, when replacing, those that differ. */
+    <K, V> List<Map.Entry<K, V>> toWrite(String kind, Map<K, V> wanted, Map<K, V> present) {
+        List<Map.Entry<K, V>> writes = new ArrayList<>();
+        wanted.forEach((key, value) -> {
+            V existing = present.get(key);
+            if (existing == null || (replaces && !existing.equals(value))) {
+                writes.add(Map.entry(key, value));
+            } else if (!existing.equals(value)) {
+                kept.merge(kind, 1, Integer::sum);
+            }
+        });
+        count(kind, writes.size());
+        return writes;
+    }
+
+    /** Counts the entries that the backup lacks, and returns them when replacing. */
+    <K, V> List<K> toRemove(String kind, Map<K, V> wanted, Map<K, V> present) {
+        List<K> extra = present.keySet().stream()
+                .filter(key -> !wanted.containsKey(key))
+                .toList();
+        if (!extra.isEmpty()) {
+            (replaces ? removed : kept).merge(kind, extra.size(), Integer::sum);
+        }
+        return replaces ? extra : List.of();
+    }
+
+    /** Splits the items into changes that stay below the size limit. */
+    <T> void addBatches(Collection<T> items, Function<List<T>, Change> change) {
+        List<T> batch = new ArrayList<>();
+        long bytes = 0;
+        for (T item : items) {
+            if (bytes >= BATCH_BYTES) {
+                add(change.apply(batch));
+                batch = new ArrayList<>();
+                bytes = 0;
+            }
+            batch.add(item);
+            bytes +=
+                    Footprint.of(item instanceof Map.Entry<?, ?> pair ? List.of(pair.getKey(), pair.getValue()) : item);
+        }
+        if (!batch.isEmpty()) {
+            add(change.apply(batch));
+        }
+    }
+
+    static <K, V> Map<K, V> only(Map<K, V> map, BiPredicate<K, V> keep) {
+        Map<K, V> left = new LinkedHashMap<>(map);
+        left.entrySet().removeIf(entry -> !keep.test(entry.getKey(), entry.getValue()));
+        return left;
+    }
+
+    List<Change> changes() {
+        return changes;
+    }
+
+    RestoreDocument report() {
+        return new RestoreDocument(takenAt, restored, removed, kept, warnings);
+    }
+}

@@ -1,0 +1,175 @@
+package io.quorate.app.command;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import io.quorate.app.LocalNode;
+import io.quorate.app.Main;
+import io.quorate.log.shared.SharedLogs;
+import io.quorate.sandbox.FreePort;
+import io.quorate.sandbox.SandboxServer;
+import io.quorate.sandbox.SandboxTopology;
+import io.quorate.sandbox.ServerDistribution;
+import io.quorate.sandbox.TestServers;
+import io.quorate.statemachine.ClusterState;
+import java.net.URI;
+import java.net.http.HttpClient;
+import java.net.http.HttpRequest;
+import java.net.http.HttpResponse;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.Arrays;
+import java.util.HexFormat;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Random;
+import java.util.concurrent.Callable;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** {@code quorate backup} and {@code quorate restore} against running nodes. */
+class BackupIT {
+
+    @TempDir
+    private Path folder;
+
+    private Path file() {
+        return folder.resolve("state.backup");
+    }
+
+    private int run(LocalNode node, String... words) {
+        return Main.execute(Stream.concat(
+                        Stream.of(words),
+                        Stream.of(file().toString(), "--url", node.operator().uri()))
+                .toList());
+    }
+
+    private static void until(Callable<Boolean> condition) {
+        await().atMost(Duration.ofMinutes(1)).until(condition);
+    }
+
+    private static LocalNode leader(Map<String, ?> settings) {
+        LocalNode node = LocalNode.watching(List.of(), settings);
+        until(() -> node.readModel().leadership().isLeader());
+        return node;
+    }
+
+    private static int post(LocalNode node, String path, byte[] body) throws Exception {
+        return HttpClient.newHttpClient()
+                .send(
+                        HttpRequest.newBuilder(URI.create(node.operator().uri()).resolve(path))
+                                .POST(HttpRequest.BodyPublishers.ofByteArray(body))
+                                .build(),
+                        HttpResponse.BodyHandlers.discarding())
+                .statusCode();
+    }
+
+    @Test
+    void theStateMovesThroughEveryLogMode() throws Exception {
+        byte[] noise = new byte[200_000];
+        new Random(1).nextBytes(noise);
+        String value = HexFormat.of().formatHex(noise);
+        try (LocalNode node = leader(Map.of())) {
+            assertThat(post(node, "/hraftd/key", ("{\"k\": \"" + value + "\"}").getBytes(StandardCharsets.UTF_8)))
+                    .isEqualTo(200);
+            assertThat(run(node, "backup")).isZero();
+            assertThat(run(node, "backup")).as("the file exists").isOne();
+        }
+        SandboxServer backend = TestServers.shared(ServerDistribution.MYSQL_8_0);
+        String schema = SharedLogs.newSchemaName();
+        SharedLogs.grant(backend::execute, schema);
+        Map<String, ?> raft = Map.of(
+                "RaftEnabled", true, "RaftDataDir", folder.toString(), "RaftBind", "127.0.0.1:" + FreePort.take());
+        Map<String, ?> shared = Map.of(
+                "BackendDB",
+                "mysql",
+                "MySQLOrchestratorHost",
+                "127.0.0.1",
+                "MySQLOrchestratorPort",
+                backend.port(),
+                "MySQLOrchestratorDatabase",
+                schema,
+                "MySQLOrchestratorUser",
+                SharedLogs.USER,
+                "MySQLOrchestratorPassword",
+                SharedLogs.PASSWORD,
+                "BackendAllowUnsafeDurability",
+                true);
+        for (Map<String, ?> mode : List.<Map<String, ?>>of(raft, shared, Map.of())) {
+            try (LocalNode node = leader(mode)) {
+                byte[] whole = Files.readAllBytes(file());
+                assertThat(post(node, "/api/v2/restore", Arrays.copyOf(whole, whole.length - 1)))
+                        .isEqualTo(400);
+                assertThat(post(node, "/api/v2/restore", noise)).isEqualTo(400);
+                assertThat(post(node, "/api/v2/restore?dryrun=true", whole)).isEqualTo(400);
+                assertThat(run(node, "restore", "--dry-run")).isZero();
+                assertThat(node.readModel().state().keyValues().get("k")).isEmpty();
+
+                assertThat(run(node, "restore")).isZero();
+                assertThat(node.readModel().state().keyValues().get("k")).contains(value);
+                assertThat(run(node, "backup", "--overwrite")).isZero();
+            }
+        }
+    }
+
+    @Test
+    void aFenceComesBackOnlyWhileTheSuccessorIsThePrimary() {
+        Map<String, ?> settings = Map.of("InstancePollSeconds", 1, "DiscoverByShowSlaveHosts", true);
+        try (SandboxTopology topology =
+                TestServers.topology(ServerDistribution.MYSQL_8_0).replicas(2).start()) {
+            SandboxServer old = topology.primary();
+            try (LocalNode node = LocalNode.watching(List.of(old.key()), settings)) {
+                until(() -> node.readModel()
+                        .state()
+                        .clusters()
+                        .named(old.key().toString())
+                        .filter(cluster -> cluster.members().size() == 3)
+                        .isPresent());
+                node.operator().command("set-cluster-alias/" + old.key() + "?alias=shop");
+                old.kill();
+                until(() -> node.readModel().state().recoveries().recoveries().stream()
+                        .anyMatch(recovery -> recovery.successor().isPresent()));
+                assertThat(run(node, "backup")).isZero();
+            }
+            try (LocalNode node = leader(settings)) {
+                assertThat(run(node, "restore")).isZero();
+                assertThat(node.readModel().state().recoveries().servers().isFenced(old.key()))
+                        .isTrue();
+                old.restart();
+                until(() -> old.queryOne("SELECT @@super_read_only").equals(Optional.of("1")));
+            }
+
+            // The successor is lost, and the operator puts the old primary back into service.
+            old.execute("SET GLOBAL read_only = 0");
+            for (SandboxServer replica : topology.replicas()) {
+                if (replica.queryOne("SELECT @@read_only").equals(Optional.of("0"))) {
+                    replica.kill();
+                } else {
+                    replica.execute(
+                            "STOP REPLICA",
+                            "CHANGE REPLICATION SOURCE TO SOURCE_PORT = " + old.port(),
+                            "START REPLICA");
+                }
+            }
+            until(() -> old.queryOne("SHOW REPLICAS").isPresent());
+            try (LocalNode node = leader(settings)) {
+                assertThat(run(node, "restore")).isZero();
+                until(() -> node.readModel()
+                        .view()
+                        .clusterByAlias("shop")
+                        .filter(cluster -> cluster.name().equals(old.key().toString())
+                                && cluster.topology().members().size() == 2)
+                        .isPresent());
+                ClusterState state = node.readModel().state();
+                assertThat(state.recoveries().recoveries()).hasSize(1);
+                assertThat(state.recoveries().servers().all()).isEmpty();
+                assertThat(state.notes().downtimes()).isEmpty();
+                assertThat(old.queryOne("SELECT @@read_only")).contains("0");
+            }
+        }
+    }
+}

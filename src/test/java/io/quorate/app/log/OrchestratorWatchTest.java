@@ -1,0 +1,57 @@
+package io.quorate.app.log;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import io.quorate.app.LocalNode;
+import io.quorate.log.Leadership;
+import java.nio.file.Path;
+import java.sql.Connection;
+import java.sql.DriverManager;
+import java.sql.SQLException;
+import java.sql.Statement;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+/** A single node on the SQLite file of an orchestrator or ham4db. */
+class OrchestratorWatchTest {
+
+    /** Runs a statement in the backend database. */
+    interface Backend {
+        void execute(String sql) throws SQLException;
+    }
+
+    @ParameterizedTest
+    @CsvSource({"active_node, last_seen_active", "ham_node_active, last_seen_active_timestamp"})
+    void leadsOnlyWhileTheElectionRowIsFree(String table, String column, @TempDir Path folder) throws SQLException {
+        Path file = folder.resolve("orchestrator.db");
+        try (Connection connection = DriverManager.getConnection("jdbc:sqlite:" + file + "?busy_timeout=30000");
+                Statement sql = connection.createStatement();
+                LocalNode node = LocalNode.watching(List.of(), Map.of("SQLite3DataFile", file.toString()))) {
+            check(node, sql::execute, table, column);
+        }
+    }
+
+    static void check(LocalNode node, Backend backend, String table, String column) throws SQLException {
+        Leadership first = node.readModel().leadership();
+        assertThat(first.isLeader()).isTrue();
+        backend.execute("CREATE TABLE " + table + " (anchor INT PRIMARY KEY, hostname TEXT, " + column + " TIMESTAMP)");
+        String renew = "REPLACE INTO " + table + " VALUES (1, 'orc1', CURRENT_TIMESTAMP)";
+
+        await().atMost(Duration.ofSeconds(30)).until(() -> {
+            backend.execute(renew);
+            return !node.readModel().leadership().isLeader();
+        });
+        assertThat(node.readModel().node().trouble().orElseThrow()).contains("orc1");
+
+        backend.execute("UPDATE " + table + " SET " + column + " = '2020-01-01 00:00:00'");
+        await().atMost(Duration.ofSeconds(30))
+                .until(() -> node.readModel().leadership().isLeader());
+        assertThat(node.readModel().leadership().epoch()).isGreaterThan(first.epoch());
+        assertThat(node.readModel().node().trouble()).isEmpty();
+    }
+}

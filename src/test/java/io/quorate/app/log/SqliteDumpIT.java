@@ -1,0 +1,104 @@
+package io.quorate.app.log;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import io.quorate.app.LocalNode;
+import io.quorate.sandbox.FreePort;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** {@code .dump} of {@code SQLite3DataFile}, loaded for a new node and for the same one. */
+class SqliteDumpIT {
+
+    @TempDir
+    private Path folder;
+
+    private LocalNode start(String name) {
+        return LocalNode.watching(
+                List.of(), Map.of("SQLite3DataFile", folder.resolve(name).toString()));
+    }
+
+    private static boolean isDisabled(LocalNode node) {
+        return node.readModel().state().recoveries().areDisabled();
+    }
+
+    private static void awaitDisabled(LocalNode node) {
+        await().atMost(Duration.ofMinutes(1)).until(() -> isDisabled(node));
+    }
+
+    private String dumpOfRunningNode() throws Exception {
+        try (LocalNode node = start("a.db")) {
+            node.operator().disableRecoveries();
+            String dump = SqliteShell.dumpWhen(
+                    folder.resolve("a.db"), state -> state.recoveries().areDisabled());
+            node.operator().enableRecoveries();
+            return dump;
+        }
+    }
+
+    @Test
+    void aDumpIsRestoredOnceAndOtherTablesStay() throws Exception {
+        Path file = folder.resolve("a.db");
+        SqliteShell.run(file, "CREATE TABLE node_health (hostname TEXT); INSERT INTO node_health VALUES ('orc1')");
+        String others = SqliteShell.run(file, ".dump node_health");
+        String dump = dumpOfRunningNode();
+        assertThat(SqliteShell.run(file, ".dump node_health")).isEqualTo(others);
+        assertThat(SqliteShell.run(file, "PRAGMA journal_mode").strip()).isEqualTo("delete");
+
+        for (String name : List.of("new.db", "a.db")) {
+            SqliteShell.load(dump, folder.resolve(name));
+            try (LocalNode node = start(name)) {
+                awaitDisabled(node);
+                node.operator().enableRecoveries();
+                node.restart();
+                node.operator().command("ack-all-recoveries?comment=restarted");
+                SqliteShell.dumpWhen(
+                        folder.resolve(name),
+                        state -> state.audits().records().stream()
+                                .anyMatch(audit -> audit.type().equals("ack-all-recoveries")));
+                assertThat(isDisabled(node)).isFalse();
+            }
+        }
+    }
+
+    @Test
+    void aDamagedDumpStopsTheNodeAndStaysAsItIs() throws Exception {
+        Path file = folder.resolve("b.db");
+        SqliteShell.load(dumpOfRunningNode(), file);
+        SqliteShell.run(file, "UPDATE quorate_backup SET bytes = substr(bytes, 1, 100)");
+        byte[] damaged = Files.readAllBytes(file);
+        try (LocalNode node = start("b.db")) {
+            assertThat(CompletableFuture.supplyAsync(node::awaitEnd)
+                            .get(1, TimeUnit.MINUTES)
+                            .orElseThrow())
+                    .contains(file.toString(), "truncated");
+        }
+        assertThat(file).hasBinaryContent(damaged);
+    }
+
+    @Test
+    void aDumpSeedsANewRaftCluster() throws Exception {
+        SqliteShell.load(dumpOfRunningNode(), folder.resolve("b.db"));
+        try (LocalNode node = LocalNode.watching(
+                List.of(),
+                Map.of(
+                        "SQLite3DataFile",
+                        folder.resolve("b.db").toString(),
+                        "RaftEnabled",
+                        true,
+                        "RaftDataDir",
+                        folder.resolve("raft").toString(),
+                        "RaftBind",
+                        "127.0.0.1:" + FreePort.take()))) {
+            awaitDisabled(node);
+        }
+    }
+}

@@ -1,0 +1,101 @@
+package io.quorate.service.backup;
+
+import static io.quorate.model.Topologies.NOW;
+import static io.quorate.model.Topologies.key;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.quorate.statemachine.ClusterState;
+import io.quorate.statemachine.NoteChange;
+import io.quorate.statemachine.RegistrationChange;
+import java.io.ByteArrayInputStream;
+import java.io.ByteArrayOutputStream;
+import java.io.IOException;
+import java.util.Arrays;
+import java.util.zip.GZIPInputStream;
+import java.util.zip.GZIPOutputStream;
+import org.junit.jupiter.api.Test;
+
+class BackupTest {
+
+    private static final Backup BACKUP = Backup.of(
+            new NoteChange.PutTag(key("db1"), "role", "backup")
+                    .applyTo(ClusterState.EMPTY)
+                    .state(),
+            NOW);
+
+    private static byte[] bytes(Backup backup) throws IOException {
+        ByteArrayOutputStream out = new ByteArrayOutputStream();
+        backup.writeTo(out);
+        return out.toByteArray();
+    }
+
+    private static void assertRefused(byte[] bytes) {
+        assertThatThrownBy(() -> Backup.read(new ByteArrayInputStream(bytes))).isInstanceOf(Backup.Unreadable.class);
+        assertThatThrownBy(() -> Backup.verify(new ByteArrayInputStream(bytes))).isInstanceOf(Backup.Unreadable.class);
+    }
+
+    @Test
+    void refusesEveryTruncation() throws IOException {
+        byte[] whole = bytes(BACKUP);
+        assertThat(Backup.read(new ByteArrayInputStream(whole))).isEqualTo(BACKUP);
+        for (int length = 0; length < whole.length; length++) {
+            assertRefused(Arrays.copyOf(whole, length));
+        }
+    }
+
+    @Test
+    void noFlippedBitGivesAnotherState() throws IOException {
+        byte[] whole = bytes(BACKUP);
+        int refused = 0;
+        for (int bit = 0; bit < whole.length * 8; bit++) {
+            byte[] damaged = whole.clone();
+            damaged[bit / 8] ^= (byte) (1 << (bit % 8));
+            try {
+                assertThat(Backup.read(new ByteArrayInputStream(damaged))).isEqualTo(BACKUP);
+            } catch (Backup.Unreadable e) {
+                refused++;
+            }
+        }
+        assertThat(refused).as("all but gzip's unused bits").isGreaterThan(whole.length * 7);
+    }
+
+    @Test
+    void refusesOtherFilesAndNewerFormats() throws IOException {
+        byte[] plain = new GZIPInputStream(new ByteArrayInputStream(bytes(BACKUP))).readAllBytes();
+        assertRefused(plain);
+        assertRefused(gzip(new byte[100]));
+        plain[19] = 99;
+        assertThatThrownBy(() -> Backup.read(new ByteArrayInputStream(gzip(plain))))
+                .isInstanceOf(Backup.Unreadable.class)
+                .hasMessageContaining("99");
+    }
+
+    private static byte[] gzip(byte[] plain) throws IOException {
+        ByteArrayOutputStream out = new ByteArrayOutputStream();
+        try (GZIPOutputStream gzip = new GZIPOutputStream(out)) {
+            gzip.write(plain);
+        }
+        return out.toByteArray();
+    }
+
+    @Test
+    void refusesAStateBeyondTheMemoryLimit() throws IOException {
+        byte[] small = bytes(Backup.of(
+                new NoteChange.PutTag(key("db1"), "t", "x".repeat(500_000))
+                        .applyTo(ClusterState.EMPTY)
+                        .state(),
+                NOW));
+        assertThatThrownBy(() -> Backup.read(new ByteArrayInputStream(small), 100_000))
+                .isInstanceOf(Backup.Unreadable.class)
+                .hasMessageContaining("-Xmx");
+    }
+
+    @Test
+    void holdsNoAccessToken() {
+        ClusterState state = new RegistrationChange.GenerateAccessToken("secret", "me", NOW, NOW, NOW, true)
+                .applyTo(ClusterState.EMPTY)
+                .state();
+        assertThat(Backup.of(state, NOW).state()).isEqualTo(ClusterState.EMPTY);
+    }
+}

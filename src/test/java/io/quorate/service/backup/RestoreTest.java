@@ -1,0 +1,272 @@
+package io.quorate.service.backup;
+
+import static io.quorate.model.Topologies.NOW;
+import static io.quorate.model.Topologies.key;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.quorate.api.v2.RestoreDocument;
+import io.quorate.model.ClusterDowntime;
+import io.quorate.model.Downtime;
+import io.quorate.model.InstanceKey;
+import io.quorate.model.Member;
+import io.quorate.model.PromotionRule;
+import io.quorate.model.RecoveryKind;
+import io.quorate.model.RecoveryRecord;
+import io.quorate.model.Topologies;
+import io.quorate.model.Topology;
+import io.quorate.model.TopologySnapshot;
+import io.quorate.operations.plan.gtid.ForgetErrant;
+import io.quorate.raft.actor.RaftNode;
+import io.quorate.readmodel.FakeLog;
+import io.quorate.readmodel.PastRecoveries;
+import io.quorate.recovery.plan.IncompleteData;
+import io.quorate.service.Rejected;
+import io.quorate.statemachine.AuditChange;
+import io.quorate.statemachine.Change;
+import io.quorate.statemachine.ClusterChange;
+import io.quorate.statemachine.FleetChange;
+import io.quorate.statemachine.Formats;
+import io.quorate.statemachine.KeyValueChange;
+import io.quorate.statemachine.KeyValues;
+import io.quorate.statemachine.NoteChange;
+import io.quorate.statemachine.RecoveryChange;
+import io.quorate.statemachine.RegistrationChange;
+import io.quorate.statemachine.ServerStatuses;
+import io.quorate.statemachine.StateCodec;
+import io.quorate.statemachine.TopologyChange;
+import java.time.Instant;
+import java.time.InstantSource;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.SortedSet;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.concurrent.CompletableFuture;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+class RestoreTest {
+
+    private static final Instant LATER = NOW.plusSeconds(3600);
+
+    private final FakeLog saved = new FakeLog();
+    private final FakeLog log = new FakeLog();
+    private Topology live = Topologies.parse("db1 primary\n+ db2\n+ db3");
+
+    private RestoreDocument restore(boolean replaces) {
+        return into(log).run(Backup.of(saved.state(), NOW), replaces);
+    }
+
+    private Restore into(FakeLog target) {
+        return new Restore(
+                target,
+                key -> CompletableFuture.completedFuture(live.member(key).flatMap(Member::instance)),
+                "mysql/master/",
+                InstantSource.fixed(NOW));
+    }
+
+    private static SortedSet<InstanceKey> keys(String... names) {
+        return Stream.of(names).map(Topologies::key).collect(Collectors.toCollection(TreeSet::new));
+    }
+
+    private static Change put(String key, String value) {
+        return new KeyValueChange.PutKeyValues(new TreeMap<>(Map.of(key, value)));
+    }
+
+    private static void apply(FakeLog target, Change... changes) {
+        for (Change change : changes) {
+            assertThat(target.propose(change).toCompletableFuture().join().isDone())
+                    .isTrue();
+        }
+    }
+
+    @BeforeEach
+    void fill() {
+        apply(
+                saved,
+                new RecoveryChange.MigrateServerStatuses(NOW),
+                new FleetChange.Discover(keys("db1", "db2", "db3")),
+                new ClusterChange.Identify("db1:3306", "c-1", "shop", keys("db1", "db2", "db3")),
+                new NoteChange.SetAliasOverride("db1:3306", "shop"),
+                new ClusterChange.SetPolicy("c-1", false, new TreeMap<>(Map.of("recoverPrimary", "false"))),
+                new ClusterChange.SetDowntime("c-1", Optional.of(new ClusterDowntime("me", "move", NOW, LATER))),
+                new NoteChange.BeginDowntime(new Downtime(key("db3"), "me", "disk", NOW, LATER)),
+                new NoteChange.BeginMaintenance(key("db3"), "me", "disk", NOW, Optional.empty()),
+                new NoteChange.RegisterCandidate(key("db3"), PromotionRule.MUST_NOT, NOW),
+                new NoteChange.PutTag(key("db3"), "role", "backup"),
+                new NoteChange.SetUnresolvedName(key("db1"), "vip"),
+                new RegistrationChange.SubmitPool("readers", keys("db2"), NOW, LATER),
+                new RegistrationChange.PutHostAttribute("db2", "rack", "7", NOW),
+                new AuditChange.RecordAudits(
+                        List.of(new AuditChange.Entry(NOW, "tag", Optional.empty(), "me", "done"))),
+                new TopologyChange.RecordTopologies(new TopologySnapshot(
+                        NOW, List.of(new TopologySnapshot.Placement(key("db1"), Optional.empty(), "db1:3306")))),
+                new RecoveryChange.SetRecoveriesDisabled(true),
+                put("k", "old"));
+        apply(log, new RecoveryChange.MigrateServerStatuses(NOW));
+    }
+
+    private void failOver() {
+        String uid = new PastRecoveries(saved).recovered("db1", "db2");
+        apply(
+                saved,
+                new RecoveryChange.RecordSteps(uid, List.of(new RecoveryChange.RecordSteps.Step(NOW, "promoted"))),
+                new ClusterChange.Follow("db1:3306", "db2:3306", ""),
+                new NoteChange.BeginDowntime(
+                        new Downtime(key("db1"), "quorate", Downtime.LOST_IN_RECOVERY, NOW, LATER)));
+    }
+
+    @Test
+    void anEmptyStoreGetsTheWholeStateOnce() {
+        RestoreDocument preview = into(log).preview(Backup.of(saved.state(), NOW), false);
+        assertThat(into(log).isStoreEmpty()).isTrue();
+        assertThat(restore(false)).isEqualTo(preview);
+        assertThat(log.state()).isEqualTo(saved.state());
+        List<Change> proposed = log.proposed();
+        assertThat(restore(true).restored()).isEmpty();
+        assertThat(log.proposed()).isEqualTo(proposed);
+    }
+
+    @Test
+    void aRestoreInterruptedAnywhereIsSafeAndCanBeCompleted() {
+        failOver();
+        live = Topologies.parse("db2 primary\n+ db3");
+        restore(false);
+        for (int count = 1; count < log.proposed().size(); count++) {
+            FakeLog partial = new FakeLog();
+            apply(partial, log.proposed().subList(0, count).toArray(Change[]::new));
+            if (!partial.state().fleet().known().isEmpty()) {
+                assertThat(partial.state().notes()).isEqualTo(log.state().notes());
+                assertThat(partial.state().recoveries()).isEqualTo(log.state().recoveries());
+                assertThat(partial.state().clusters()).isEqualTo(log.state().clusters());
+            }
+            into(partial).run(Backup.of(saved.state(), NOW), false);
+            assertThat(partial.state()).isEqualTo(log.state());
+        }
+    }
+
+    @Test
+    void aLostChangeStopsTheRestoreBeforeTheServers() {
+        log.loseNext(NoteChange.RegisterCandidate.class);
+        assertThatThrownBy(() -> restore(false)).isInstanceOf(Rejected.class);
+        assertThat(log.state().fleet().known()).isEmpty();
+    }
+
+    @Test
+    void onlyReplaceOverwritesAndRemoves() {
+        apply(saved, new RecoveryChange.SetRecoveriesDisabled(false));
+        apply(
+                log,
+                put("k", "new"),
+                put("extra", "1"),
+                put("mysql/master/shop", "db9:3306"),
+                new FleetChange.Discover(keys("db9")),
+                new RecoveryChange.SetRecoveriesDisabled(true),
+                new NoteChange.PutTag(key("db9"), IncompleteData.TAG, "filtered"),
+                new NoteChange.PutTag(key("db9"), "t", ""));
+        assertThat(restore(false).kept()).isEqualTo(Map.of("keys", 2, "tags", 1, "recoveriesDisabled", 1));
+        assertThat(log.state().keyValues().get("k")).contains("new");
+        assertThat(log.state().recoveries().areDisabled()).isTrue();
+
+        restore(true);
+        assertThat(log.state().keyValues().pairs()).isEqualTo(Map.of("k", "old", "mysql/master/shop", "db9:3306"));
+        assertThat(log.state().notes().tags().get(key("db9"))).containsOnlyKeys(IncompleteData.TAG);
+        assertThat(log.state().recoveries().areDisabled()).isFalse();
+        assertThat(log.state().fleet().known()).contains(key("db9"));
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "db2 primary;+ db3, true, true, db2",
+        "db2 primary;+ db3;db1 primary read-only, true, true, db2",
+        "db2 primary;+ db3;+ db1, false, false, db2",
+        "db1 primary;+ db2;+ db3, false, false, db1",
+        "db1 primary;+ db3;db2 primary, false, false, db1",
+        "db9 primary;+ db3;db2 primary, false, true, db9",
+        "db2 primary, false, true, db2"
+    })
+    void theLiveServersDecideOnFenceDowntimeAndAlias(
+            String today, boolean isFenced, boolean isDowntimed, String primary) {
+        failOver();
+        live = Topologies.parse(today.replace(';', '\n'));
+        restore(false);
+        assertThat(log.state().recoveries().servers().isFenced(key("db1"))).isEqualTo(isFenced);
+        assertThat(log.state().notes().downtimes().containsKey(key("db1"))).isEqualTo(isDowntimed);
+        assertThat(log.state().notes().aliasOverrides()).isEqualTo(Map.of(primary + ":3306", "shop"));
+        assertThat(log.state().recoveries().recoveries())
+                .isEqualTo(saved.state().recoveries().recoveries());
+        assertThat(log.state().recoveries().steps())
+                .isEqualTo(saved.state().recoveries().steps());
+    }
+
+    @Test
+    void todaysFenceAndClusterStay() {
+        failOver();
+        PastRecoveries today = new PastRecoveries(log);
+        today.recovered("db2", "db1");
+        apply(log, new ClusterChange.Identify("db1:3306", "c-2", "db1:3306", keys("db1", "db3")));
+        ServerStatuses before = log.state().recoveries().servers();
+        restore(true);
+        assertThat(log.state().recoveries().servers()).isEqualTo(before);
+        assertThat(log.state().clusters().byName()).containsOnlyKeys("db1:3306");
+        assertThat(log.state().clusters().named("db1:3306").orElseThrow().settings())
+                .containsKey("recoverPrimary");
+        assertThat(log.state().recoveries().recoveries())
+                .extracting(RecoveryRecord::id)
+                .doesNotHaveDuplicates();
+    }
+
+    @Test
+    void noUnfinishedWorkOrPublishedPrimaryComesBack() {
+        String uid = new PastRecoveries(saved).begun(RecoveryKind.PRIMARY, "db1");
+        apply(
+                saved,
+                new RecoveryChange.RecordUndertaking(
+                        uid, 1, new RecoveryRecord.Undertaking(List.of(), Optional.of(key("db2")))),
+                new RecoveryChange.OweHooks(uid),
+                put("mysql/master/shop", "db2:3306"),
+                put("quorate/series", "1"),
+                new NoteChange.PutTag(key("db1"), "isolation-fence", "n1"),
+                new NoteChange.PutTag(key("db2"), "forced-reconnect", "db1:3306 60"),
+                new NoteChange.PutTag(key("db2"), ForgetErrant.KEPT, ""));
+        List<RecoveryRecord> seen = new ArrayList<>();
+        log.onApplied(state -> seen.addAll(state.recoveries().recoveries()));
+        assertThat(restore(true).warnings()).anyMatch(warning -> warning.contains(uid));
+        assertThat(seen).isNotEmpty().noneMatch(recovery -> recovery.isInTheWayAt(NOW) || recovery.owesHooks());
+        assertThat(log.state().recoveries().servers().all()).isEmpty();
+        assertThat(log.state().notes().tags()).containsOnlyKeys(key("db3"));
+        assertThat(log.state().keyValues().pairs()).containsOnlyKeys("k");
+    }
+
+    @Test
+    void duringAnUpgradeOnlyTheRecoveriesWait() {
+        failOver();
+        log.limitFormat(Formats.V2);
+        assertThat(restore(false).restored()).containsKey("servers").doesNotContainKey("recoveries");
+        log.limitFormat(Formats.V3);
+        assertThat(restore(false).restored()).containsOnlyKeys("recoveries");
+    }
+
+    @Test
+    void aLargeStateIsSplitIntoChangesWithinTheLimit() {
+        for (int i = 0; i < 8; i++) {
+            apply(
+                    saved,
+                    put("big" + i, "x".repeat(i % 2 == 0 ? 250_000 : KeyValues.LONGEST_VALUE_BYTES)),
+                    new RecoveryChange.RecordSteps(
+                            "u", List.of(new RecoveryChange.RecordSteps.Step(NOW, i + "x".repeat(200_000)))));
+        }
+        restore(false);
+        assertThat(log.proposed()).allMatch(change -> StateCodec.encode(change).length <= RaftNode.MAX_COMMAND_BYTES);
+        assertThat(log.state().keyValues().pairs())
+                .isEqualTo(saved.state().keyValues().pairs());
+        assertThat(log.state().recoveries()).isEqualTo(saved.state().recoveries());
+    }
+}
