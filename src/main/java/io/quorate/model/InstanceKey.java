@@ -1,6 +1,5 @@
 package io.quorate.model;
 
-import java.util.Comparator;
 import java.util.Optional;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -28,8 +27,6 @@ public record InstanceKey(String host, int port) implements Comparable<InstanceK
     private static final Pattern BRACKETED = Pattern.compile("\\[([:0-9a-fA-F]+)]:([0-9]{1,9})");
     private static final Pattern BARE_V6 = Pattern.compile("[:0-9a-fA-F]*:[:0-9a-fA-F]*");
     private static final Pattern V4 = Pattern.compile("[0-9]+\\.[0-9]+\\.[0-9]+\\.[0-9]+");
-    private static final Comparator<InstanceKey> ORDER =
-            Comparator.comparing(InstanceKey::host).thenComparingInt(InstanceKey::port);
 
     /** Parses {@code host}, {@code host:port}, {@code [v6]:port} or {@code v6}; empty when the text is none of these. */
     public static Optional<InstanceKey> parse(String text, int defaultPort) {
@@ -85,7 +82,8 @@ public record InstanceKey(String host, int port) implements Comparable<InstanceK
     /** By host, then by port. */
     @Override
     public int compareTo(InstanceKey other) {
-        return ORDER.compare(this, other);
+        int byHost = host.compareTo(other.host);
+        return byHost != 0 ? byHost : Integer.compare(port, other.port);
     }
 
     @Override

@@ -10,18 +10,18 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.SortedMap;
-import java.util.TreeMap;
+import org.pcollections.PMap;
 
 /**
  * What this node sees of all replication clusters, together with the replicated state it was taken with. Immutable;
- * look-ups take constant time.
+ * look-ups take logarithmic time.
  */
 public final class FleetView {
 
     private final SortedMap<String, ClusterView> clusters;
     private final Map<InstanceKey, String> clusterOf;
     private final Map<String, String> nameByAlias;
-    private final Map<InstanceKey, BlockedRecovery> blocked;
+    private final PMap<InstanceKey, BlockedRecovery> blocked;
     private final ClusterState state;
     private final Memo memo = new Memo();
 
@@ -30,7 +30,7 @@ public final class FleetView {
             SortedMap<String, ClusterView> clusters,
             Map<InstanceKey, String> clusterOf,
             Map<String, String> nameByAlias,
-            Map<InstanceKey, BlockedRecovery> blocked,
+            PMap<InstanceKey, BlockedRecovery> blocked,
             ClusterState state) {
         this.clusters = clusters;
         this.clusterOf = clusterOf;
@@ -120,29 +120,12 @@ public final class FleetView {
         return memo;
     }
 
-    FleetView with(ClusterState newState) {
-        return new FleetView(clusters, clusterOf, nameByAlias, blocked, newState);
-    }
-
     FleetView withBlocked(BlockedRecovery added) {
-        Map<InstanceKey, BlockedRecovery> all = new TreeMap<>(blocked);
-        all.put(added.failed(), added);
+        PMap<InstanceKey, BlockedRecovery> all = blocked.plus(added.failed(), added);
         return new FleetView(clusters, clusterOf, nameByAlias, all, state);
     }
 
-    Map<InstanceKey, BlockedRecovery> blockedByKey() {
+    PMap<InstanceKey, BlockedRecovery> blockedByKey() {
         return blocked;
-    }
-
-    SortedMap<String, ClusterView> clustersByName() {
-        return clusters;
-    }
-
-    Map<InstanceKey, String> clusterNames() {
-        return clusterOf;
-    }
-
-    Map<String, String> aliases() {
-        return nameByAlias;
     }
 }

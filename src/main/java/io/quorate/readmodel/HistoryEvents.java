@@ -1,13 +1,13 @@
 package io.quorate.readmodel;
 
 import io.quorate.model.RecoveryRecord;
-import io.quorate.model.RecoveryStep;
 import io.quorate.statemachine.ClusterState;
 import io.quorate.statemachine.RecoveryHistory;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.function.Consumer;
+import java.util.function.Predicate;
 
 /** Tells what is new in each applied state. States arrive in order, one at a time. */
 final class HistoryEvents {
@@ -35,15 +35,16 @@ final class HistoryEvents {
 
     private void tellHistory(RecoveryHistory before, RecoveryHistory now) {
         long newFrom = before.nextId();
-        now.detections().stream()
-                .filter(d -> d.id() >= newFrom)
+        newest(now.detections(), d -> d.id() >= newFrom)
                 .forEach(d -> listener.accept(new FleetEvent.FailureDetected(d)));
-        now.recoveries().stream()
-                .filter(r -> r.id() >= newFrom)
+        newest(now.recoveries(), r -> r.id() >= newFrom)
                 .forEach(r -> listener.accept(new FleetEvent.RecoveryStarted(r)));
-        newSteps(now, newFrom)
+        newest(now.steps(), step -> step.id() >= newFrom)
                 .forEach(step -> now.recovery(step.recoveryUid())
                         .ifPresent(recovery -> listener.accept(new FleetEvent.RecoveryAdvanced(recovery, step))));
+        if (Identity.same(before.recoveries(), now.recoveries())) {
+            return;
+        }
         now.recoveries().stream()
                 .filter(r -> !r.isRunning() && wasRunning(before, r))
                 .forEach(r -> listener.accept(new FleetEvent.RecoveryEnded(r)));
@@ -55,11 +56,10 @@ final class HistoryEvents {
                         || before.recovery(recovery.uid()).isPresent());
     }
 
-    private static List<RecoveryStep> newSteps(RecoveryHistory now, long newFrom) {
-        List<RecoveryStep> found = new ArrayList<>();
-        List<RecoveryStep> steps = now.steps();
-        for (int i = steps.size() - 1; i >= 0 && steps.get(i).id() >= newFrom; i--) {
-            found.add(steps.get(i));
+    private static <T> List<T> newest(List<T> all, Predicate<T> isNew) {
+        List<T> found = new ArrayList<>();
+        for (int i = all.size() - 1; i >= 0 && isNew.test(all.get(i)); i--) {
+            found.add(all.get(i));
         }
         Collections.reverse(found);
         return found;

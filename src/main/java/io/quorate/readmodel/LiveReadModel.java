@@ -14,12 +14,13 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.Flow.Subscription;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 
 /**
  * The read model in memory. Published topologies are merged into a new view by the next read, or at once if there is a
- * subscriber. A running node always has one, so each probe costs one copy of the view.
+ * subscriber. A running node always has one, so merging must take time in proportion to the cluster only.
  */
 public final class LiveReadModel implements ReadModel, ViewPublisher {
 

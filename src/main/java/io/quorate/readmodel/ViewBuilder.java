@@ -1,30 +1,35 @@
 package io.quorate.readmodel;
 
 import io.quorate.model.InstanceKey;
-import io.quorate.model.Member;
 import io.quorate.model.ServerStatus;
 import io.quorate.statemachine.ClusterBook;
 import io.quorate.statemachine.ClusterState;
+import io.quorate.statemachine.MapDifference;
 import io.quorate.statemachine.RecoveryHistory;
 import io.quorate.statemachine.ServerStatuses;
 import java.time.Instant;
+import java.util.ArrayList;
 import java.util.Collections;
-import java.util.HashMap;
 import java.util.HashSet;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.SortedMap;
-import java.util.TreeMap;
+import org.pcollections.HashTreePMap;
+import org.pcollections.PMap;
+import org.pcollections.TreePMap;
 
-/** Makes the next view from the last one, keeping every part that did not change. Not thread-safe. */
+/** Makes the next view from the last one, visiting only the clusters that a change concerns. Not thread-safe. */
 final class ViewBuilder {
-
     private final ClusterNaming naming;
+    private final Aliases aliases = new Aliases();
 
-    /** What each cluster would like to be called, as of the last view. */
-    private final Map<String, ClusterNaming.Claim> claims = new HashMap<>();
+    /** A server that moves between two clusters is briefly in both. */
+    private final NameIndex<InstanceKey> holders = new NameIndex<>();
 
+    private TreePMap<String, ClusterView> clusters = TreePMap.empty();
+    private PMap<InstanceKey, String> clusterOf = HashTreePMap.empty();
     private RecoveryHistory history = RecoveryHistory.EMPTY;
     private ServerStatuses statuses = ServerStatuses.EMPTY;
 
@@ -33,36 +38,110 @@ final class ViewBuilder {
     }
 
     static FleetView empty(ClusterState state) {
-        return new FleetView(new TreeMap<>(), Map.of(), Map.of(), Map.of(), state);
+        return new FleetView(TreePMap.empty(), Map.of(), Map.of(), TreePMap.empty(), state);
     }
 
     FleetView next(
             FleetView last, Map<String, Optional<LiveReadModel.Arrival>> arrived, ClusterState state, Instant now) {
-        boolean haveFencesChanged = updateStatuses(state.recoveries());
-        if (arrived.isEmpty()
-                && !haveFencesChanged
-                && Identity.same(last.state().notes(), state.notes())
-                && Identity.same(last.state().clusters(), state.clusters())) {
-            return last.with(state);
+        Set<String> changed = changedBetween(last.state(), state);
+        for (String name : changed) {
+            cluster(name).ifPresent(view -> put(view.annotated(state.annotationsIn(name))));
         }
-        SortedMap<String, ClusterView> clusters = new TreeMap<>(last.clustersByName());
-        Set<String> touched = annotate(clusters, last.state(), state);
-        arrived.forEach((name, arrival) -> place(clusters, name, arrival, state));
-        touched.addAll(arrived.keySet());
-        boolean isNamedAnew = haveFencesChanged || isNamedAnew(last.state(), state);
-        boolean renamed =
-                updateClaims(clusters, isNamedAnew ? clusters.keySet() : touched, last, state, now) || isNamedAnew;
-        Map<String, String> nameByAlias = renamed ? name(clusters, state.clusters()) : last.aliases();
-        return new FleetView(clusters, index(last, arrived, clusters), nameByAlias, last.blockedByKey(), state);
+        arrived.forEach((name, arrival) -> {
+            if (place(name, arrival, state) || !claim(name, state, now).equals(aliases.claimOf(name))) {
+                changed.add(name);
+            }
+        });
+        Set<String> renamed = new HashSet<>();
+        changed.forEach(name -> renamed.addAll(aliases.claim(name, claim(name, state, now))));
+        for (String name : renamed) {
+            cluster(name).ifPresent(view -> put(view.named(naming(name, state.clusters()))));
+            aliases.show(name, cluster(name).filter(view -> !isFenced(view)).map(ClusterView::alias));
+        }
+        return new FleetView(clusters, clusterOf, aliases.nameByAlias(), last.blockedByKey(), state);
     }
 
-    private boolean updateStatuses(RecoveryHistory latest) {
-        ServerStatuses before = statuses;
-        if (!Identity.same(history, latest)) {
-            history = latest;
-            statuses = latest.servers();
+    private Optional<ClusterView> cluster(String name) {
+        return Optional.ofNullable(clusters.get(name));
+    }
+
+    private void put(ClusterView view) {
+        clusters = clusters.plus(view.name(), view);
+    }
+
+    /** The clusters whose annotations or names may differ between the states. */
+    private Set<String> changedBetween(ClusterState before, ClusterState now) {
+        Set<String> names = new HashSet<>();
+        if (Identity.same(before, now) && Identity.same(history, now.recoveries())) {
+            return names;
         }
-        return !Identity.same(before, statuses) && !before.equals(statuses);
+        Set<InstanceKey> servers = new HashSet<>(now.notes().changedSince(before.notes()));
+        if (!Identity.same(history, now.recoveries())) {
+            ServerStatuses earlier = statuses;
+            history = now.recoveries();
+            statuses = history.servers();
+            MapDifference.addTo(servers, earlier.byKey(), statuses.byKey());
+        }
+        MapDifference.addTo(names, before.clusters().byName(), now.clusters().byName());
+        MapDifference.addTo(names, before.notes().aliasOverrides(), now.notes().aliasOverrides());
+        // A topology without a record of its own uses the record that lists its root.
+        for (String name : names) {
+            before.clusters().named(name).ifPresent(entry -> servers.addAll(entry.members()));
+            now.clusters().named(name).ifPresent(entry -> servers.addAll(entry.members()));
+        }
+        for (InstanceKey server : servers) {
+            names.add(server.toString());
+            names.addAll(holders.of(server));
+        }
+        names.removeIf(name -> !clusters.containsKey(name));
+        return names;
+    }
+
+    /** Returns whether the cluster is new, is gone, or has other servers than before. */
+    private boolean place(String name, Optional<LiveReadModel.Arrival> arrival, ClusterState state) {
+        Optional<ClusterView> before = cluster(name);
+        ClusterView.Naming kept = before.map(ClusterView::naming).orElseGet(() -> ClusterView.Naming.by(name));
+        Optional<ClusterView> after =
+                arrival.map(a -> new ClusterView(a.topology(), a.verdict(), kept, ClusterNaming.domain(a.topology()))
+                        .annotated(state.annotationsIn(name)));
+        after.ifPresentOrElse(this::put, () -> clusters = clusters.minus(name));
+        List<InstanceKey> former = keys(before);
+        List<InstanceKey> present = keys(after);
+        if (before.isPresent() == after.isPresent() && former.equals(present)) {
+            return false;
+        }
+        former.forEach(key -> holders.remove(key, name));
+        present.forEach(key -> holders.add(key, name));
+        former.forEach(this::locate);
+        present.forEach(this::locate);
+        return true;
+    }
+
+    private static List<InstanceKey> keys(Optional<ClusterView> cluster) {
+        List<InstanceKey> keys = new ArrayList<>();
+        cluster.ifPresent(view -> view.topology().members().forEach(member -> keys.add(member.key())));
+        return keys;
+    }
+
+    /** A server belongs to the cluster in which it was seen last. */
+    private void locate(InstanceKey key) {
+        clusterOf = holders.of(key).stream()
+                .reduce((a, b) -> seenIn(b, key).isBefore(seenIn(a, key)) ? a : b)
+                .map(name -> clusterOf.plus(key, name))
+                .orElseGet(() -> clusterOf.minus(key));
+    }
+
+    private Instant seenIn(String name, InstanceKey key) {
+        return cluster(name)
+                .flatMap(view -> view.member(key))
+                .flatMap(m -> m.observation().lastSeen())
+                .orElse(Instant.MIN);
+    }
+
+    private Optional<ClusterNaming.Claim> claim(String name, ClusterState state, Instant now) {
+        return cluster(name)
+                .flatMap(view -> naming.claim(view.topology(), state.notes().aliasOverrides(), state.clusters(), now)
+                        .filter(claim -> !isFenced(view)));
     }
 
     /** Whether the topology consists of a fenced server and the replicas that were left with it. */
@@ -73,141 +152,23 @@ final class ViewBuilder {
                 .isPresent();
     }
 
-    /** Whether people call a cluster something else than before. */
-    private static boolean isNamedAnew(ClusterState before, ClusterState now) {
-        return !Identity.same(before.clusters(), now.clusters())
-                || !before.notes().aliasOverrides().equals(now.notes().aliasOverrides());
-    }
-
-    /** Says of servers what is said of them now; returns the clusters they are in. */
-    private static Set<String> annotate(
-            SortedMap<String, ClusterView> clusters, ClusterState before, ClusterState now) {
-        Set<InstanceKey> keys = now.notes().changedSince(before.notes());
-        Set<String> names = now.clusters().downtimesChangedSince(before.clusters());
-        Set<String> touched = new HashSet<>();
-        if (!keys.isEmpty() || !names.isEmpty()) {
-            clusters.replaceAll((name, view) -> {
-                if (!names.contains(name)
-                        && keys.stream().noneMatch(key -> view.member(key).isPresent())) {
-                    return view;
-                }
-                touched.add(name);
-                return view.annotated(now.annotationsIn(name));
-            });
-        }
-        return touched;
-    }
-
-    /** Whether somebody came, went, or wishes for another alias than before. */
-    private boolean updateClaims(
-            SortedMap<String, ClusterView> clusters,
-            Set<String> names,
-            FleetView last,
-            ClusterState state,
-            Instant now) {
-        boolean changed = !clusters.keySet().equals(last.clustersByName().keySet());
-        claims.keySet().retainAll(clusters.keySet());
-        for (String name : names) {
-            Optional<ClusterNaming.Claim> claim = Optional.ofNullable(clusters.get(name))
-                    .filter(view -> !isFenced(view))
-                    .flatMap(view ->
-                            naming.claim(view.topology(), state.notes().aliasOverrides(), state.clusters(), now));
-            Optional<ClusterNaming.Claim> before =
-                    Optional.ofNullable(claim.isPresent() ? claims.put(name, claim.get()) : claims.remove(name));
-            changed |= !before.equals(claim);
-        }
-        return changed;
-    }
-
-    private static void place(
-            SortedMap<String, ClusterView> clusters,
-            String name,
-            Optional<LiveReadModel.Arrival> arrival,
-            ClusterState state) {
-        ClusterView before = clusters.remove(name);
-        ClusterView.Naming naming = before == null ? ClusterView.Naming.by(name) : before.naming();
-        arrival.map(a -> new ClusterView(a.topology(), a.verdict(), naming, ClusterNaming.domain(a.topology())))
-                .ifPresent(view -> clusters.put(name, view.annotated(state.annotationsIn(name))));
-    }
-
-    /** Gives each alias to the greatest claim, each other cluster its pattern's alias or its own name. */
-    private Map<String, String> name(SortedMap<String, ClusterView> clusters, ClusterBook book) {
-        Map<String, ClusterNaming.Claim> owners = new HashMap<>();
-        claims.values().forEach(claim -> owners.merge(claim.alias(), claim, ViewBuilder::greater));
-        clusters.replaceAll((name, view) -> view.named(naming(name, owners, book)));
-        Map<String, String> nameByAlias = new HashMap<>();
-        clusters.values().stream()
-                .filter(view -> !isFenced(view))
-                .forEach(view -> nameByAlias.putIfAbsent(view.alias(), view.name()));
-        owners.forEach((alias, claim) -> nameByAlias.put(alias, claim.clusterName()));
-        return nameByAlias;
-    }
-
-    private static ClusterNaming.Claim greater(ClusterNaming.Claim a, ClusterNaming.Claim b) {
-        return ClusterNaming.Claim.ORDER.compare(a, b) >= 0 ? a : b;
-    }
-
-    private ClusterView.Naming naming(String name, Map<String, ClusterNaming.Claim> owners, ClusterBook book) {
+    /** Gives an alias to the greatest claim, and each other cluster its pattern's alias or its own name. */
+    private ClusterView.Naming naming(String name, ClusterBook book) {
         Optional<String> id = book.named(name).map(ClusterBook.Entry::id);
         SortedMap<String, String> settings =
                 book.of(name).map(ClusterBook.Entry::settings).orElse(Collections.emptySortedMap());
         Optional<ServerStatus> root = InstanceKey.parse(name).flatMap(statuses::of);
-        ClusterNaming.Claim claim = claims.get(name);
-        if (claim == null) {
-            return new ClusterView.Naming(id, naming.byPattern(name), Optional.empty(), settings, root);
+        Optional<ClusterNaming.Claim> owner = aliases.claimOf(name).flatMap(claim -> aliases.ownerOf(claim.alias()));
+        if (owner.isPresent() && owner.get().clusterName().equals(name)) {
+            return new ClusterView.Naming(id, owner.get().alias(), Optional.empty(), settings, root);
         }
-        ClusterNaming.Claim owner = owners.getOrDefault(claim.alias(), claim);
-        if (claim.equals(owner)) {
-            return new ClusterView.Naming(id, claim.alias(), Optional.empty(), settings, root);
-        }
-        Optional<AliasDispute> dispute = areTwo(name, owner.clusterName(), book)
-                ? Optional.of(new AliasDispute(claim.alias(), owner.clusterName()))
-                : Optional.empty();
+        Optional<AliasDispute> dispute = owner.filter(other -> areTwo(name, other.clusterName(), book))
+                .map(other -> new AliasDispute(other.alias(), other.clusterName()));
         return new ClusterView.Naming(id, naming.byPattern(name), dispute, settings, root);
     }
 
-    /** A cluster that is just changing its head looks like two, of which one has the alias. */
+    /** A cluster that is changing its primary looks like two, of which one has the alias. */
     private static boolean areTwo(String name, String other, ClusterBook book) {
         return book.named(name).isPresent() && book.named(other).isPresent();
-    }
-
-    private static Map<InstanceKey, String> index(
-            FleetView last,
-            Map<String, Optional<LiveReadModel.Arrival>> arrived,
-            SortedMap<String, ClusterView> clusters) {
-        boolean same = arrived.keySet().stream().allMatch(name -> hasSameKeys(last, clusters, name));
-        if (same) {
-            return last.clusterNames();
-        }
-        Map<InstanceKey, String> index = new HashMap<>();
-        clusters.forEach((name, view) -> view.topology()
-                .members()
-                .forEach(member -> index.merge(member.key(), name, (a, b) -> preferred(member, a, b, clusters))));
-        return index;
-    }
-
-    private static boolean hasSameKeys(FleetView last, SortedMap<String, ClusterView> clusters, String name) {
-        ClusterView before = last.clustersByName().get(name);
-        ClusterView after = clusters.get(name);
-        if (before == null || after == null) {
-            return before == after;
-        }
-        return before.size() == after.size()
-                && after.topology().members().stream()
-                        .allMatch(m -> before.topology().member(m.key()).isPresent());
-    }
-
-    /** A server on its way between two clusters is in both for a moment: the one where it was seen later has it. */
-    private static String preferred(Member member, String a, String b, SortedMap<String, ClusterView> clusters) {
-        Instant inA = seenIn(clusters, a, member.key());
-        Instant inB = seenIn(clusters, b, member.key());
-        return inB.isBefore(inA) ? a : b;
-    }
-
-    private static Instant seenIn(SortedMap<String, ClusterView> clusters, String name, InstanceKey key) {
-        return Optional.ofNullable(clusters.get(name))
-                .flatMap(view -> view.member(key))
-                .flatMap(m -> m.observation().lastSeen())
-                .orElse(Instant.MIN);
     }
 }

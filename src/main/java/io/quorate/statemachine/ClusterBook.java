@@ -75,7 +75,7 @@ public record ClusterBook(SortedMap<String, Entry> byName) {
     }
 
     public ClusterBook {
-        byName = Persistent.map(byName);
+        byName = IndexedMap.of(byName, Entry::members);
     }
 
     /** The cluster that bears this name. */
@@ -109,10 +109,13 @@ public record ClusterBook(SortedMap<String, Entry> byName) {
                 .orElse(topology.name());
     }
 
-    private Optional<Entry> lastWith(InstanceKey member) {
-        return byName.values().stream()
-                .filter(entry -> entry.members().contains(member))
-                .findFirst();
+    /** The cluster that the server was last recorded in. */
+    public Optional<Entry> lastWith(InstanceKey member) {
+        return indexed().naming(member).findFirst();
+    }
+
+    private IndexedMap<String, Entry> indexed() {
+        return IndexedMap.of(byName, Entry::members);
     }
 
     /** The present name of the cluster with this id. */
@@ -147,11 +150,11 @@ public record ClusterBook(SortedMap<String, Entry> byName) {
     }
 
     ClusterBook plus(String name, Entry entry) {
-        return new ClusterBook(Persistent.map(byName).plus(name, entry));
+        return new ClusterBook(indexed().plus(name, entry));
     }
 
     ClusterBook minus(String name) {
-        return new ClusterBook(Persistent.map(byName).minus(name));
+        return new ClusterBook(indexed().minus(name));
     }
 
     /** The cluster goes by another name; who bore that has lost it. */

@@ -10,11 +10,11 @@ import org.jspecify.annotations.Nullable;
  * Which keys of a sorted map have come, gone or changed. Two versions of one map share what did not change, so a look at
  * each entry is all it costs, and not even that when both are the same object.
  */
-final class MapDifference {
+public final class MapDifference {
 
     private MapDifference() {}
 
-    static <K extends Comparable<? super K>, V> void addTo(
+    public static <K extends Comparable<? super K>, V> void addTo(
             Set<K> changed, SortedMap<K, V> before, SortedMap<K, V> after) {
         if (isSame(before, after)) {
             return;
@@ -22,6 +22,10 @@ final class MapDifference {
         Iterator<Map.Entry<K, V>> earlier = before.entrySet().iterator();
         Map.Entry<K, V> old = next(earlier);
         for (Map.Entry<K, V> entry : after.entrySet()) {
+            if (old != null && isSame(old.getKey(), entry.getKey()) && isSame(old.getValue(), entry.getValue())) {
+                old = next(earlier);
+                continue;
+            }
             while (old != null && old.getKey().compareTo(entry.getKey()) < 0) {
                 changed.add(old.getKey());
                 old = next(earlier);

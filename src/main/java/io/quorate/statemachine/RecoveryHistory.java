@@ -7,6 +7,7 @@ import io.quorate.model.RecoveryKind;
 import io.quorate.model.RecoveryRecord;
 import io.quorate.model.RecoveryStep;
 import java.time.Instant;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -39,9 +40,35 @@ public record RecoveryHistory(
             new RecoveryHistory(List.of(), List.of(), List.of(), false, 1, Optional.empty());
 
     public RecoveryHistory {
-        detections = Persistent.list(detections);
-        recoveries = Persistent.list(recoveries);
+        detections = IndexedList.of(detections, RecoveryHistory::detectionKeys);
+        recoveries = IndexedList.of(recoveries, RecoveryHistory::recoveryKeys);
         steps = Persistent.list(steps);
+    }
+
+    private static List<?> detectionKeys(DetectionRecord detection) {
+        return List.of(detection.failure().key());
+    }
+
+    private static List<?> recoveryKeys(RecoveryRecord recovery) {
+        InstanceKey failed = recovery.failure().key();
+        InstanceKey successor = recovery.successor().orElse(failed);
+        return successor.equals(failed)
+                ? List.of(recovery.uid(), recovery.isRunning(), failed)
+                : List.of(recovery.uid(), recovery.isRunning(), failed, successor);
+    }
+
+    private List<RecoveryRecord> find(Object key) {
+        return IndexedList.of(recoveries, RecoveryHistory::recoveryKeys).find(key);
+    }
+
+    /** The recoveries that have not ended, oldest first. */
+    public List<RecoveryRecord> running() {
+        return find(true);
+    }
+
+    /** The recoveries in which the server failed or was the successor, oldest first. */
+    public List<RecoveryRecord> involving(InstanceKey server) {
+        return find(server);
     }
 
     /** The status of each server. Until the migration this scans the history, so do not call it for every probe. */
@@ -64,7 +91,7 @@ public record RecoveryHistory(
     }
 
     public Optional<RecoveryRecord> recovery(String uid) {
-        return recoveries.stream().filter(r -> r.uid().equals(uid)).findFirst();
+        return find(uid).stream().findFirst();
     }
 
     /** Resolves what a user typed: a UID, or the number that messages show. */
@@ -89,16 +116,18 @@ public record RecoveryHistory(
 
     /** The detection of this server that is still active, with that actionability. */
     public Optional<DetectionRecord> activeDetection(InstanceKey failed, boolean actionable, Instant now) {
-        return detections.stream()
-                .filter(d -> d.isActiveAt(now)
-                        && d.isActionable() == actionable
-                        && d.failure().key().equals(failed))
+        return IndexedList.of(detections, RecoveryHistory::detectionKeys).find(failed).stream()
+                .filter(d -> d.isActiveAt(now) && d.isActionable() == actionable)
                 .findFirst();
     }
 
     RecoveryHistory withDetection(DetectionRecord added) {
-        return new RecoveryHistory(
-                plus(detections, added, MOST_DETECTIONS), recoveries, steps, areDisabled, nextId + 1, statuses);
+        List<DetectionRecord> all = new ArrayList<>(detections);
+        all.add(added);
+        if (all.size() > MOST_DETECTIONS) {
+            all.remove(0);
+        }
+        return new RecoveryHistory(all, recoveries, steps, areDisabled, nextId + 1, statuses);
     }
 
     RecoveryHistory withRecovery(RecoveryRecord added) {
@@ -107,13 +136,15 @@ public record RecoveryHistory(
 
     /** The oldest that ended goes when there are too many; one that runs never does. */
     private List<RecoveryRecord> withRoomFor(RecoveryRecord added) {
-        PSequence<RecoveryRecord> all = Persistent.list(recoveries).plus(added);
+        List<RecoveryRecord> all = new ArrayList<>(recoveries);
+        all.add(added);
         if (all.size() <= MOST_RECOVERIES) {
             return all;
         }
         for (int i = 0; i < all.size(); i++) {
             if (!isNeeded(all.get(i))) {
-                return all.minus(i);
+                all.remove(i);
+                break;
             }
         }
         return all;

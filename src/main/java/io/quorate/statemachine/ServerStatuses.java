@@ -9,9 +9,11 @@ import io.quorate.model.ServerStatus.Mark;
 import io.quorate.model.ServerStatus.State;
 import java.time.Instant;
 import java.util.Collection;
+import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.SortedMap;
+import java.util.stream.Stream;
 import org.pcollections.TreePMap;
 
 /**
@@ -23,7 +25,16 @@ public record ServerStatuses(SortedMap<InstanceKey, ServerStatus> byKey) {
     public static final ServerStatuses EMPTY = new ServerStatuses(TreePMap.empty());
 
     public ServerStatuses {
-        byKey = Persistent.map(byKey);
+        byKey = indexed(byKey);
+    }
+
+    private static IndexedMap<InstanceKey, ServerStatus> indexed(SortedMap<InstanceKey, ServerStatus> any) {
+        return IndexedMap.of(any, status -> List.of(status.primary()));
+    }
+
+    /** The statuses whose {@link ServerStatus#primary()} is this server. */
+    public Stream<ServerStatus> withPrimary(InstanceKey primary) {
+        return indexed(byKey).naming(primary);
     }
 
     public Optional<ServerStatus> of(InstanceKey key) {
@@ -188,11 +199,11 @@ public record ServerStatuses(SortedMap<InstanceKey, ServerStatus> byKey) {
     }
 
     ServerStatuses plus(ServerStatus status) {
-        return new ServerStatuses(Persistent.map(byKey).plus(status.key(), status));
+        return new ServerStatuses(indexed(byKey).plus(status.key(), status));
     }
 
     ServerStatuses minus(InstanceKey key) {
-        return new ServerStatuses(Persistent.map(byKey).minus(key));
+        return new ServerStatuses(indexed(byKey).minus(key));
     }
 
     private static boolean hasCandidate(ServerStatus status) {

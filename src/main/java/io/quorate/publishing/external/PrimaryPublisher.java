@@ -30,6 +30,7 @@ import java.util.TreeSet;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -55,6 +56,9 @@ public final class PrimaryPublisher implements AutoCloseable {
     private final ScheduledExecutorService timer = PeriodicTask.onOwnThread("kv-heads");
 
     private final List<ReplicatedLog.Subscription> subscriptions = new ArrayList<>();
+
+    /** One pass over the fleet serves any number of changes. */
+    private final AtomicBoolean isSubmitQueued = new AtomicBoolean();
 
     /** Guarded by this. */
     private long seenRevision;
@@ -103,8 +107,11 @@ public final class PrimaryPublisher implements AutoCloseable {
 
     /** On a thread of the log, for each change: most have written no key. */
     private void applied(ClusterState state) {
-        if (hasNewHeads(state.clusters()) && log.leadership().isLeader()) {
-            soon(submission::submit);
+        if (hasNewHeads(state.clusters()) && log.leadership().isLeader() && isSubmitQueued.compareAndSet(false, true)) {
+            soon(() -> {
+                isSubmitQueued.set(false);
+                submission.submit();
+            });
         }
         KeyValues store = state.keyValues();
         List<Publication> news;

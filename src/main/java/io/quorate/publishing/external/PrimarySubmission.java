@@ -71,6 +71,11 @@ final class PrimarySubmission {
         ServerStatuses statuses = state.recoveries().servers();
         for (ClusterView cluster : view.clusters()) {
             Optional<String> published = state.keyValues().get(prefix + cluster.alias());
+            if (isOnlyChanged
+                    && published.orElse(cluster.name()).equals(cluster.name())
+                    && cluster.topology().members().stream().noneMatch(Member::isCoPrimary)) {
+                continue;
+            }
             head(cluster, published, statuses)
                     .filter(head -> !isOnlyChanged
                             || published
@@ -139,10 +144,9 @@ final class PrimarySubmission {
     }
 
     private boolean mayReplace(InstanceKey head, ClusterView cluster, FleetView view, ClusterState state) {
-        boolean isBeingRecovered = state.recoveries().recoveries().stream()
-                .anyMatch(r -> r.isRunning()
-                        && (r.failure().clusterName().equals(cluster.name())
-                                || r.failure().clusterAlias().equals(cluster.alias())));
+        boolean isBeingRecovered = state.recoveries().running().stream()
+                .anyMatch(r -> r.failure().clusterName().equals(cluster.name())
+                        || r.failure().clusterAlias().equals(cluster.alias()));
         Optional<String> published = state.keyValues().get(prefix + cluster.alias());
         if (isBeingRecovered || isOutdated(head, published, view, state)) {
             return false;
@@ -173,7 +177,7 @@ final class PrimarySubmission {
     private static boolean isOutdated(
             InstanceKey head, Optional<String> published, FleetView view, ClusterState state) {
         Optional<InstanceKey> former = published.flatMap(text -> InstanceKey.parse(text, 0));
-        return state.recoveries().recoveries().stream()
+        return state.recoveries().involving(head).stream()
                 .filter(r -> r.kind().replacesHead() && r.successor().isPresent())
                 .filter(r -> r.failure().key().equals(head))
                 .flatMap(r -> r.ended().stream())

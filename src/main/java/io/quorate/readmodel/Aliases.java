@@ -1,0 +1,71 @@
+package io.quorate.readmodel;
+
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import org.pcollections.HashTreePMap;
+import org.pcollections.PMap;
+
+/** Which clusters claim an alias, and which cluster it stands for. Not thread-safe. */
+final class Aliases {
+    private final Map<String, ClusterNaming.Claim> claims = new HashMap<>();
+    private final NameIndex<String> claimants = new NameIndex<>();
+    private final Map<String, String> shown = new HashMap<>();
+    private final NameIndex<String> shownBy = new NameIndex<>();
+    private PMap<String, String> nameByAlias = HashTreePMap.empty();
+
+    Optional<ClusterNaming.Claim> claimOf(String name) {
+        return Optional.ofNullable(claims.get(name));
+    }
+
+    Optional<ClusterNaming.Claim> ownerOf(String alias) {
+        return claimants.of(alias).stream()
+                .flatMap(name -> claimOf(name).stream())
+                .max(ClusterNaming.Claim.ORDER);
+    }
+
+    /** Replaces a cluster's claim, and returns the clusters whose alias may change as a result. */
+    Set<String> claim(String name, Optional<ClusterNaming.Claim> claim) {
+        Set<String> affected = new HashSet<>(Set.of(name));
+        Optional.ofNullable(claims.remove(name)).ifPresent(before -> {
+            claimants.remove(before.alias(), name);
+            affected.addAll(claimants.of(before.alias()));
+            resolve(before.alias());
+        });
+        claim.ifPresent(after -> {
+            claims.put(name, after);
+            claimants.add(after.alias(), name);
+            affected.addAll(claimants.of(after.alias()));
+            resolve(after.alias());
+        });
+        return affected;
+    }
+
+    /** @param alias what the cluster is shown as; empty if no alias may lead to the cluster */
+    void show(String name, Optional<String> alias) {
+        Optional.ofNullable(shown.remove(name)).ifPresent(before -> {
+            shownBy.remove(before, name);
+            resolve(before);
+        });
+        alias.ifPresent(after -> {
+            shown.put(name, after);
+            shownBy.add(after, name);
+            resolve(after);
+        });
+    }
+
+    private void resolve(String alias) {
+        nameByAlias = ownerOf(alias)
+                .map(ClusterNaming.Claim::clusterName)
+                .or(() -> shownBy.of(alias).stream().findFirst())
+                .map(name -> nameByAlias.plus(alias, name))
+                .orElseGet(() -> nameByAlias.minus(alias));
+    }
+
+    /** Immutable. */
+    Map<String, String> nameByAlias() {
+        return nameByAlias;
+    }
+}

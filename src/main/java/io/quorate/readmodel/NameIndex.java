@@ -1,0 +1,28 @@
+package io.quorate.readmodel;
+
+import java.util.HashMap;
+import java.util.Map;
+import org.pcollections.TreePSet;
+
+/** The names of the clusters that share a key, such as an alias or a server. Not thread-safe. */
+final class NameIndex<K> {
+    private final Map<K, TreePSet<String>> names = new HashMap<>();
+
+    /** In alphabetical order; unaffected by later changes. */
+    TreePSet<String> of(K key) {
+        return names.getOrDefault(key, TreePSet.empty());
+    }
+
+    void add(K key, String name) {
+        names.put(key, of(key).plus(name));
+    }
+
+    void remove(K key, String name) {
+        TreePSet<String> rest = of(key).minus(name);
+        if (rest.isEmpty()) {
+            names.remove(key);
+        } else {
+            names.put(key, rest);
+        }
+    }
+}

@@ -1,0 +1,52 @@
+package io.quorate.statemachine;
+
+import java.util.AbstractList;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
+
+/** An immutable list with look-ups by key, indexed at the first look-up. Stored and compared as a plain list. */
+final class IndexedList<E> extends AbstractList<E> {
+    private final List<E> elements;
+    private final Function<E, List<?>> keys;
+    private volatile @Nullable Map<Object, List<E>> index;
+
+    private IndexedList(List<E> elements, Function<E, List<?>> keys) {
+        this.elements = List.copyOf(elements);
+        this.keys = keys;
+    }
+
+    /** @param keys the distinct keys of an element; unused if the list is indexed already */
+    static <E> IndexedList<E> of(List<E> any, Function<E, List<?>> keys) {
+        return any instanceof IndexedList<E> already ? already : new IndexedList<>(any, keys);
+    }
+
+    /** The elements with this key, in list order. */
+    List<E> find(Object key) {
+        Map<Object, List<E>> built = index;
+        if (built == null) {
+            built = new HashMap<>();
+            for (E element : elements) {
+                for (Object own : keys.apply(element)) {
+                    built.computeIfAbsent(own, k -> new ArrayList<>(1)).add(element);
+                }
+            }
+            index = built;
+        }
+        return Collections.unmodifiableList(built.getOrDefault(key, List.of()));
+    }
+
+    @Override
+    public E get(int position) {
+        return elements.get(position);
+    }
+
+    @Override
+    public int size() {
+        return elements.size();
+    }
+}

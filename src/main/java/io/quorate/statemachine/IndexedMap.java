@@ -1,0 +1,124 @@
+package io.quorate.statemachine;
+
+import io.quorate.model.InstanceKey;
+import java.util.AbstractMap;
+import java.util.Collection;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.SortedMap;
+import java.util.function.Function;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+import org.pcollections.HashTreePMap;
+import org.pcollections.PMap;
+import org.pcollections.TreePMap;
+import org.pcollections.TreePSet;
+
+/** An immutable sorted map that also finds values by the servers they name. Stored and compared as a plain map. */
+@SuppressWarnings("JdkObsolete") // The stored records declare SortedMap.
+final class IndexedMap<K extends Comparable<? super K>, V> extends AbstractMap<K, V> implements SortedMap<K, V> {
+    private final TreePMap<K, V> entries;
+    private final PMap<InstanceKey, TreePSet<K>> index;
+    private final Function<V, Collection<InstanceKey>> servers;
+
+    private IndexedMap(
+            TreePMap<K, V> entries,
+            PMap<InstanceKey, TreePSet<K>> index,
+            Function<V, Collection<InstanceKey>> servers) {
+        this.entries = entries;
+        this.index = index;
+        this.servers = servers;
+    }
+
+    /** Returns the argument if it is indexed already. */
+    static <K extends Comparable<? super K>, V> IndexedMap<K, V> of(
+            SortedMap<K, V> any, Function<V, Collection<InstanceKey>> servers) {
+        if (any instanceof IndexedMap<K, V> already) {
+            return already;
+        }
+        IndexedMap<K, V> all = new IndexedMap<>(TreePMap.<K, V>empty(), HashTreePMap.empty(), servers);
+        for (Map.Entry<K, V> entry : any.entrySet()) {
+            all = all.plus(entry.getKey(), entry.getValue());
+        }
+        return all;
+    }
+
+    /** The values that name the server, in the order of their keys. */
+    Stream<V> naming(InstanceKey server) {
+        return index.getOrDefault(server, TreePSet.empty()).stream().map(entries::get);
+    }
+
+    IndexedMap<K, V> plus(K key, V value) {
+        PMap<InstanceKey, TreePSet<K>> next = indexWithout(key);
+        for (InstanceKey server : servers.apply(value)) {
+            next = next.plus(server, next.getOrDefault(server, TreePSet.empty()).plus(key));
+        }
+        return new IndexedMap<>(entries.plus(key, value), next, servers);
+    }
+
+    IndexedMap<K, V> minus(K key) {
+        return containsKey(key) ? new IndexedMap<>(entries.minus(key), indexWithout(key), servers) : this;
+    }
+
+    private PMap<InstanceKey, TreePSet<K>> indexWithout(K key) {
+        V value = entries.get(key);
+        PMap<InstanceKey, TreePSet<K>> next = index;
+        for (InstanceKey server : value == null ? List.<InstanceKey>of() : servers.apply(value)) {
+            TreePSet<K> rest = next.getOrDefault(server, TreePSet.empty()).minus(key);
+            next = rest.isEmpty() ? next.minus(server) : next.plus(server, rest);
+        }
+        return next;
+    }
+
+    @Override
+    public @Nullable V get(Object key) {
+        return entries.get(key);
+    }
+
+    @Override
+    public boolean containsKey(Object key) {
+        return entries.containsKey(key);
+    }
+
+    @Override
+    public int size() {
+        return entries.size();
+    }
+
+    @Override
+    public Set<Map.Entry<K, V>> entrySet() {
+        return entries.entrySet();
+    }
+
+    @Override
+    public Comparator<? super K> comparator() {
+        return entries.comparator();
+    }
+
+    @Override
+    public SortedMap<K, V> subMap(K from, K to) {
+        return entries.subMap(from, to);
+    }
+
+    @Override
+    public SortedMap<K, V> headMap(K to) {
+        return entries.headMap(to);
+    }
+
+    @Override
+    public SortedMap<K, V> tailMap(K from) {
+        return entries.tailMap(from);
+    }
+
+    @Override
+    public K firstKey() {
+        return entries.firstKey();
+    }
+
+    @Override
+    public K lastKey() {
+        return entries.lastKey();
+    }
+}

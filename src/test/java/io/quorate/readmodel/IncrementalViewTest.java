@@ -1,0 +1,117 @@
+package io.quorate.readmodel;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.quorate.model.Instance;
+import io.quorate.model.InstanceKey;
+import io.quorate.model.Topology;
+import io.quorate.statemachine.ClusterBook;
+import io.quorate.statemachine.ClusterChange;
+import io.quorate.statemachine.ClusterState;
+import io.quorate.statemachine.NoteChange;
+import io.quorate.statemachine.RecoveryHistory;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Random;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
+
+/** After any sequence of changes, the view and the indexes equal those computed from scratch. */
+class IncrementalViewTest {
+    private static final List<String> NAMES =
+            IntStream.range(1, 7).mapToObj(i -> "db" + i + ":3306").toList();
+
+    private final Random random = new Random(19);
+
+    private String name() {
+        return NAMES.get(random.nextInt(NAMES.size()));
+    }
+
+    private String alias() {
+        return List.of("", "shop", "pay").get(random.nextInt(3));
+    }
+
+    @Test
+    void randomChanges() {
+        for (int round = 0; round < 40; round++) {
+            FakeLog log = new FakeLog();
+            LiveReadModel model = SampleServers.readModel(log);
+            Map<String, Topology> published = new TreeMap<>();
+            for (int step = 0; step < 40; step++) {
+                change(log, model, published);
+                LiveReadModel fresh = SampleServers.readModel(log);
+                published.values().forEach(fresh::publish);
+                assertThat(describe(model.view()))
+                        .as("round %d, step %d", round, step)
+                        .isEqualTo(describe(fresh.view()));
+                checkIndexes(log.state(), SampleServers.key(name()));
+            }
+        }
+    }
+
+    private void change(FakeLog log, LiveReadModel model, Map<String, Topology> published) {
+        String name = name();
+        String other = Stream.generate(this::name)
+                .filter(n -> !n.equals(name))
+                .findFirst()
+                .orElseThrow();
+        switch (random.nextInt(10)) {
+            case 0 -> {
+                published.remove(name);
+                model.withdraw(name);
+            }
+            case 1 ->
+                log.propose(new ClusterChange.Identify(
+                        name,
+                        ClusterBook.id(random.nextLong()),
+                        alias(),
+                        new TreeSet<>(List.of(SampleServers.key(name), SampleServers.key(other)))));
+            case 2 -> log.propose(new ClusterChange.Follow(name, other, ""));
+            case 3 -> log.propose(new ClusterChange.Retire(name));
+            case 4 -> log.propose(new NoteChange.SetAliasOverride(name, alias()));
+            case 5 -> new PastRecoveries(log).recovered(name, other);
+            case 6 -> log.propose(new NoteChange.PutTag(SampleServers.key(name), "tag", other));
+            default -> {
+                Instance primary = SampleServers.primary(name, alias(), other);
+                Topology topology = SampleServers.topology(
+                        name, SampleServers.seen(primary), SampleServers.seen(SampleServers.replica(other, name)));
+                published.put(name, topology);
+                model.publish(topology);
+            }
+        }
+    }
+
+    private static List<Object> describe(FleetView view) {
+        List<Object> all = new ArrayList<>();
+        for (String name :
+                Stream.concat(NAMES.stream(), Stream.of("shop", "pay")).toList()) {
+            all.add(view.cluster(name).map(ClusterView::naming));
+            all.add(view.clusterByAlias(name).map(ClusterView::name));
+            all.add(view.clusterOf(SampleServers.key(name)).map(ClusterView::name));
+            all.add(view.member(SampleServers.key(name)).map(member -> member.annotations()));
+        }
+        return all;
+    }
+
+    private static void checkIndexes(ClusterState state, InstanceKey key) {
+        RecoveryHistory history = state.recoveries();
+        assertThat(history.involving(key))
+                .isEqualTo(history.recoveries().stream()
+                        .filter(r ->
+                                r.failure().key().equals(key) || r.successor().equals(Optional.of(key)))
+                        .toList());
+        assertThat(history.servers().withPrimary(key).toList())
+                .isEqualTo(history.servers().all().stream()
+                        .filter(status -> status.primary().equals(key))
+                        .toList());
+        assertThat(state.clusters().lastWith(key))
+                .isEqualTo(state.clusters().byName().values().stream()
+                        .filter(entry -> entry.members().contains(key))
+                        .findFirst());
+    }
+}
