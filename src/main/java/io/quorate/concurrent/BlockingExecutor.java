@@ -10,14 +10,11 @@ import java.lang.invoke.MethodType;
 import java.util.Optional;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
-import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.ThreadFactory;
-import java.util.concurrent.ThreadPoolExecutor;
-import java.util.concurrent.TimeUnit;
 
 /**
  * Where calls that block run: on virtual threads from JDK 24 on, where waiting inside a lock no longer holds up a
- * carrier thread; before that on a pool of at most {@code threads} platform threads, which end after a minute without
+ * carrier thread; before that on a pool of at most {@code threads} platform threads, which end after 20 s without
  * work. Named in {@code reference.conf}; made by Akka by reflection.
  *
  * <p>What waits for a thread of the pool is bounded by its users: a prober has one call under way, an operation one
@@ -38,14 +35,7 @@ public final class BlockingExecutor extends ExecutorServiceConfigurator {
 
     @Override
     public ExecutorServiceFactory createExecutorServiceFactory(String id, ThreadFactory threadFactory) {
-        return () -> PER_TASK.map(BlockingExecutor::invoke).orElseGet(() -> pool(threadFactory));
-    }
-
-    private ExecutorService pool(ThreadFactory threadFactory) {
-        ThreadPoolExecutor pool = new ThreadPoolExecutor(
-                threads, threads, 1, TimeUnit.MINUTES, new LinkedBlockingQueue<>(), threadFactory);
-        pool.allowCoreThreadTimeOut(true);
-        return pool;
+        return () -> PER_TASK.map(BlockingExecutor::invoke).orElseGet(() -> new ElasticPool(threads, threadFactory));
     }
 
     private static ExecutorService invoke(MethodHandle handle) {

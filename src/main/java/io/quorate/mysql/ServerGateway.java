@@ -39,6 +39,13 @@ public interface ServerGateway extends AutoCloseable {
      */
     void ping(Duration timeout) throws ServerException;
 
+    /**
+     * Calls the listener once if the connection closes before the next call. That is a reason to ping, not evidence of a failure.
+     *
+     * @param listener must not block
+     */
+    default void onDisconnect(Runnable listener) {}
+
     /** How long the current call has been waiting for the server's next reply; empty if unknown. Does not block. */
     default Optional<Duration> silence() {
         return Optional.empty();

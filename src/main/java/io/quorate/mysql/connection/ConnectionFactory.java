@@ -40,6 +40,8 @@ public final class ConnectionFactory {
             Map.entry("dontTrackOpenResources", "true"),
             Map.entry("maintainTimeStats", "false"),
             Map.entry("openTelemetry", "DISABLED"),
+            Map.entry("useReadAheadInput", "false"),
+            Map.entry("useUnbufferedInput", "true"),
             Map.entry("connectionTimeZone", "UTC"),
             Map.entry("forceConnectionTimeZoneToSession", "false"),
             Map.entry("characterEncoding", "UTF-8"),
@@ -267,7 +269,7 @@ public final class ConnectionFactory {
 
     private TransportSocketFactory.Sockets sockets(InstanceKey key, SocketTransport wire) {
         return new TransportSocketFactory.Sockets(
-                names instanceof InMemoryNetwork network ? () -> network.connect(key) : wire::connect, wire::encrypt);
+                names instanceof InMemoryNetwork network ? () -> network.connect(key) : wire::raw, wire::encrypt);
     }
 
     /** Files of ours that cannot be used must not look like a server that cannot be reached. */

@@ -59,6 +59,11 @@ public final class ConnectionGuard {
         /** Told before a call on a new connection. */
         default void reconnected() {}
 
+        /** Added to the limit of a call that times its own wait, so that a pause of this process does not fail it. */
+        default Duration grace() {
+            return Duration.ZERO;
+        }
+
         /** Whether the server had told its variables when it failed. */
         default boolean isPartial() {
             return false;
@@ -118,13 +123,26 @@ public final class ConnectionGuard {
                 : Optional.empty();
     }
 
+    /** See {@link io.quorate.mysql.ServerGateway#onDisconnect}. */
+    public void onDisconnect(Runnable listener) {
+        if (turn.tryLock()) {
+            try {
+                if (line != null) {
+                    line.onDisconnect(listener);
+                }
+            } finally {
+                turn.unlock();
+            }
+        }
+    }
+
     private <T> T attempt(Call<T> call, Duration left, Duration limit) throws ServerException {
         dropAged();
         while (true) {
             boolean isReused = line != null;
             ServerConnection open = connected(call, left);
             Deadline deadline = Deadline.in(left.plus(open.roundTrip().multipliedBy(ROUND_TRIPS_PER_CALL)));
-            Watchdog.Guard guard = watchdog.guard(deadline.remaining(), open::cut);
+            Watchdog.Guard guard = watchdog.guard(deadline.remaining().plus(call.grace()), open::cut);
             try (guard) {
                 return use(call, open, deadline);
             } catch (ServerException e) {

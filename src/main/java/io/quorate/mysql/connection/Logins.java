@@ -96,17 +96,30 @@ final class Logins {
         return await(target, start(wire, handshake), timeout, pending);
     }
 
+    /** The driver starts once the server has sent its greeting, so a dead or hung server costs it no memory and holds no thread. */
     private Login start(SocketTransport wire, Handshake handshake) {
         Login login = new Login(wire, new CompletableFuture<>(), System.nanoTime(), new AtomicBoolean());
         threads.execute(() -> {
             try {
-                login.result().complete(handshake.run());
-            } catch (SQLException | RuntimeException e) {
-                wire.cut();
-                login.result().completeExceptionally(e);
+                wire.connect().awaitInput(() -> threads.execute(() -> finish(login, handshake)));
+            } catch (IOException | RuntimeException e) {
+                fail(login, e);
             }
         });
         return login;
+    }
+
+    private static void finish(Login login, Handshake handshake) {
+        try {
+            login.result().complete(handshake.run());
+        } catch (SQLException | RuntimeException e) {
+            fail(login, e);
+        }
+    }
+
+    private static void fail(Login login, Exception error) {
+        login.wire().cut();
+        login.result().completeExceptionally(error);
     }
 
     private ServerConnection await(Target target, Login login, Duration timeout, Consumer<PendingIo> pending)

@@ -108,6 +108,10 @@ public final class ServerConnection implements Session {
         return roundTrip;
     }
 
+    void onDisconnect(Runnable listener) {
+        wire.watch(listener);
+    }
+
     PendingIo pendingIo() {
         return new PendingIo(wire::cut, wire::silence);
     }

@@ -52,7 +52,7 @@ final class SocketTransport {
     record Trust(SSLContext context, boolean checksName) {}
 
     /** Opens the TCP connection to the first address that accepts one. */
-    Socket connect() throws IOException {
+    TimedSocket connect() throws IOException {
         IOException failure = new SocketException("No address");
         for (InetAddress address : addresses) {
             try {
@@ -64,11 +64,11 @@ final class SocketTransport {
         throw failure;
     }
 
-    private Socket connect(InetAddress address) throws IOException {
+    private TimedSocket connect(InetAddress address) throws IOException {
         TimedSocket opened = new TimedSocket();
         keep(opened);
-        opened.setTcpNoDelay(true);
-        opened.setKeepAlive(true);
+        opened.channel.socket().setTcpNoDelay(true);
+        opened.channel.socket().setKeepAlive(true);
         if (bindAddress.isPresent() && bindAddress.get().getAddress().length == address.getAddress().length) {
             opened.bind(new InetSocketAddress(bindAddress.get(), 0));
         }
@@ -77,6 +77,9 @@ final class SocketTransport {
     }
 
     private synchronized void keep(TimedSocket opened) throws IOException {
+        if (socket != null) {
+            socket.close();
+        }
         socket = opened;
         if (isCut) {
             opened.close();
@@ -97,11 +100,18 @@ final class SocketTransport {
         return encrypted;
     }
 
-    private synchronized Socket raw() throws SocketException {
+    synchronized TimedSocket raw() throws SocketException {
         if (socket == null) {
             throw new SocketException("Not connected");
         }
         return socket;
+    }
+
+    /** See {@link TimedSocket#watch}. */
+    synchronized void watch(Runnable onInput) {
+        if (socket != null) {
+            socket.watch(onInput);
+        }
     }
 
     synchronized boolean isConnected() {
@@ -115,13 +125,13 @@ final class SocketTransport {
 
     /** Sends TCP keepalives every second, so that a read without a timeout ends when the host restarts. */
     synchronized void keepAliveOften() {
-        if (socket == null || !socket.supportedOptions().contains(ExtendedSocketOptions.TCP_KEEPIDLE)) {
+        if (socket == null || !socket.channel.supportedOptions().contains(ExtendedSocketOptions.TCP_KEEPIDLE)) {
             return;
         }
         try {
-            socket.setOption(ExtendedSocketOptions.TCP_KEEPCOUNT, MAX_KEEPALIVES);
-            socket.setOption(ExtendedSocketOptions.TCP_KEEPINTERVAL, 1);
-            socket.setOption(ExtendedSocketOptions.TCP_KEEPIDLE, 1);
+            socket.channel.setOption(ExtendedSocketOptions.TCP_KEEPCOUNT, MAX_KEEPALIVES);
+            socket.channel.setOption(ExtendedSocketOptions.TCP_KEEPINTERVAL, 1);
+            socket.channel.setOption(ExtendedSocketOptions.TCP_KEEPIDLE, 1);
         } catch (IOException closed) {
             // The reader gets the error.
         }

@@ -1,44 +1,155 @@
 package io.quorate.mysql.connection;
 
+import java.io.BufferedInputStream;
 import java.io.FilterInputStream;
+import java.io.FilterOutputStream;
 import java.io.IOException;
 import java.io.InputStream;
-import java.net.Socket;
+import java.io.OutputStream;
 import java.net.SocketAddress;
+import java.net.SocketException;
+import java.net.SocketTimeoutException;
+import java.nio.channels.SelectionKey;
+import java.nio.channels.Selector;
 import java.time.Duration;
+import java.util.Objects;
+import java.util.Optional;
+import org.jspecify.annotations.Nullable;
 
-/** A socket that knows how long its reader has been waiting for the peer. */
-final class TimedSocket extends Socket {
+/** A socket that knows how long its reader has been waiting for the peer, and can wait for input without a thread. */
+final class TimedSocket extends ChannelSocket {
+    /** In place of the driver's 16 KiB for each server. Longer reads bypass it. */
+    private static final int BUFFER_BYTES = 2048;
 
+    private final Object watchLock = new Object();
     private volatile long waitingSince;
     private volatile boolean isWaiting;
+    private @Nullable InputStream input;
+    private volatile @Nullable Runnable listener;
+    private @Nullable SelectionKey registration;
 
-    /** Zero while nothing waits for the peer: time spent in this process is not the server's fault. */
+    TimedSocket() throws IOException {}
+
+    /** Zero while nothing waits for the peer, or its reply is yet to be read: time spent in this process is not the server's fault. */
     Duration silence() {
-        return isWaiting ? Duration.ofNanos(System.nanoTime() - waitingSince) : Duration.ZERO;
+        long now = System.nanoTime();
+        return isWaiting && !hasInput() ? Duration.ofNanos(Math.max(0, now - waitingSince)) : Duration.ZERO;
+    }
+
+    private boolean hasInput() {
+        try {
+            return channel.isConnected() && channel.socket().getInputStream().available() > 0;
+        } catch (IOException closed) {
+            return false;
+        }
+    }
+
+    /** As {@link #watch}, for input that is due: the wait counts as silence. */
+    void awaitInput(Runnable onInput) {
+        waitingSince = System.nanoTime();
+        isWaiting = true;
+        watch(() -> {
+            isWaiting = false;
+            onInput.run();
+        });
+        IdleSockets.SHARED.wake();
+    }
+
+    /**
+     * Calls the listener once when input arrives or either side closes the connection. The next read or write cancels that.
+     *
+     * @param onInput must not block
+     */
+    void watch(Runnable onInput) {
+        listener = onInput;
+        IdleSockets.SHARED.add(this);
+    }
+
+    /** Returns false if the selector has to drop an earlier registration first. */
+    boolean register(Selector selector) throws IOException {
+        synchronized (watchLock) {
+            if (listener == null || registration != null) {
+                return true;
+            }
+            if (channel.keyFor(selector) != null) {
+                return false;
+            }
+            channel.configureBlocking(false);
+            registration = channel.register(selector, SelectionKey.OP_READ, this);
+            return true;
+        }
+    }
+
+    void notifyListener() {
+        unwatch().ifPresent(Runnable::run);
+    }
+
+    private Optional<Runnable> unwatch() {
+        synchronized (watchLock) {
+            Optional<Runnable> former = Optional.ofNullable(listener);
+            listener = null;
+            if (registration != null) {
+                registration.cancel();
+                registration = null;
+                try {
+                    channel.configureBlocking(true);
+                } catch (IOException closed) {
+                    // The next read or write reports it.
+                }
+            }
+            return former;
+        }
     }
 
     @Override
     public void connect(SocketAddress endpoint, int timeout) throws IOException {
         timed(() -> {
-            super.connect(endpoint, timeout);
+            channel.socket().connect(endpoint, timeout);
             return 0;
         });
     }
 
     @Override
     public InputStream getInputStream() throws IOException {
-        return new FilterInputStream(super.getInputStream()) {
+        if (input == null) {
+            input = new BufferedInputStream(
+                    new FilterInputStream(channel.socket().getInputStream()) {
+                        @Override
+                        public int read(byte[] buffer, int offset, int length) throws IOException {
+                            return timed(() -> in.read(buffer, offset, length));
+                        }
+                    },
+                    BUFFER_BYTES);
+        }
+        return input;
+    }
+
+    @Override
+    public OutputStream getOutputStream() throws IOException {
+        return new FilterOutputStream(channel.socket().getOutputStream()) {
             @Override
-            public int read() throws IOException {
-                return timed(in::read);
+            public void write(int value) throws IOException {
+                write(new byte[] {(byte) value}, 0, 1);
             }
 
             @Override
-            public int read(byte[] buffer, int offset, int length) throws IOException {
-                return timed(() -> in.read(buffer, offset, length));
+            public void write(byte[] buffer, int offset, int length) throws IOException {
+                blocking(() -> {
+                    out.write(buffer, offset, length);
+                    return length;
+                });
             }
         };
+    }
+
+    @Override
+    @SuppressWarnings("UnsynchronizedOverridesSynchronized") // The channel has its own locks.
+    public void close() throws IOException {
+        try {
+            super.close();
+        } finally {
+            notifyListener();
+        }
     }
 
     private interface Wait {
@@ -49,9 +160,21 @@ final class TimedSocket extends Socket {
         waitingSince = System.nanoTime();
         isWaiting = true;
         try {
-            return wait.run();
+            return blocking(wait);
         } finally {
             isWaiting = false;
+        }
+    }
+
+    /** TLS would report any exception but a socket's own as a failure of encryption, and so hide a dead server. */
+    private int blocking(Wait wait) throws IOException {
+        unwatch();
+        try {
+            return wait.run();
+        } catch (SocketException | SocketTimeoutException e) {
+            throw e;
+        } catch (IOException e) {
+            throw new SocketException(Objects.requireNonNullElse(e.getMessage(), "Socket closed"));
         }
     }
 }

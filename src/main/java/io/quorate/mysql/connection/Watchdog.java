@@ -10,6 +10,7 @@ import java.util.concurrent.atomic.AtomicBoolean;
 public final class Watchdog {
 
     private final ScheduledThreadPoolExecutor timer;
+    private final AtomicBoolean hasEarlyTask = new AtomicBoolean();
 
     public Watchdog() {
         timer = new ScheduledThreadPoolExecutor(1, task -> {
@@ -18,10 +19,16 @@ public final class Watchdog {
             return thread;
         });
         timer.setRemoveOnCancelPolicy(true);
+        timer.setKeepAliveTime(10, TimeUnit.SECONDS);
+        timer.allowCoreThreadTimeOut(true);
     }
 
     /** Calls {@code breakOff} once, unless the guard is closed before the time is over. */
     Guard guard(Duration limit, Runnable breakOff) {
+        if (hasEarlyTask.compareAndSet(false, true)) {
+            // The thread is woken for each task that is due before all others. With this one waiting, few are.
+            var unused = timer.schedule(() -> hasEarlyTask.set(false), 1, TimeUnit.SECONDS);
+        }
         AtomicBoolean fired = new AtomicBoolean();
         Future<?> scheduled = timer.schedule(
                 () -> {

@@ -49,6 +49,9 @@ final class JdbcServerGateway implements ServerGateway {
     /** What a server-side wait may take beyond its limit. */
     private static final Duration GRACE = Duration.ofSeconds(5);
 
+    /** The socket's timeout ends a ping of a silent server. This bounds a reply that arrives byte by byte. */
+    private static final Duration PING_GRACE = Duration.ofSeconds(30);
+
     private final ConnectionGuard switchboard;
     private final Supplier<Settings> current;
     private Settings settings;
@@ -106,10 +109,22 @@ final class JdbcServerGateway implements ServerGateway {
 
     @Override
     public void ping(Duration timeout) throws ServerException {
-        switchboard.call(timeout, new Use<Boolean>((line, deadline) -> {
-            line.ping(deadline.remaining());
-            return true;
-        }));
+        switchboard.call(
+                timeout,
+                new Use<Boolean>((line, deadline) -> {
+                    line.ping(deadline.limit());
+                    return true;
+                }) {
+                    @Override
+                    public Duration grace() {
+                        return PING_GRACE;
+                    }
+                });
+    }
+
+    @Override
+    public void onDisconnect(Runnable listener) {
+        switchboard.onDisconnect(listener);
     }
 
     @Override

@@ -90,6 +90,10 @@ public final class Row {
     }
 
     public static OptionalLong parse(String text) {
+        // Most values of a probe are words, and an exception for each would cost more than the probe.
+        if (text.isEmpty() || Character.isLetter(text.charAt(0))) {
+            return OptionalLong.empty();
+        }
         try {
             return OptionalLong.of(Long.parseLong(text.trim()));
         } catch (NumberFormatException e) {

@@ -1,0 +1,81 @@
+package io.quorate.mysql.connection;
+
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.channels.CancelledKeyException;
+import java.nio.channels.SelectionKey;
+import java.nio.channels.Selector;
+import java.util.Queue;
+import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.LockSupport;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Waits on one thread for input on all sockets that no call is reading. Thread-safe. */
+final class IdleSockets {
+    private static final Logger LOG = LoggerFactory.getLogger(IdleSockets.class);
+
+    /** Sockets are registered in batches, which saves a thread wake-up after each ping. */
+    private static final int BATCH_MILLIS = 25;
+
+    static final IdleSockets SHARED = new IdleSockets();
+
+    private final Queue<TimedSocket> added = new ConcurrentLinkedQueue<>();
+    private final Selector selector;
+    private volatile boolean isAsleep;
+
+    private IdleSockets() {
+        try {
+            selector = Selector.open();
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+        Thread thread = new Thread(this::run, "mysql-idle-sockets");
+        thread.setDaemon(true);
+        thread.start();
+    }
+
+    void add(TimedSocket socket) {
+        added.add(socket);
+        if (isAsleep) {
+            wake();
+        }
+    }
+
+    void wake() {
+        selector.wakeup();
+    }
+
+    private void run() {
+        while (selector.isOpen()) {
+            try {
+                isAsleep = selector.keys().isEmpty();
+                selector.select(isAsleep && added.isEmpty() ? 0 : BATCH_MILLIS);
+                for (SelectionKey key : selector.selectedKeys()) {
+                    if (key.isValid()) {
+                        ((TimedSocket) key.attachment()).notifyListener();
+                    }
+                }
+                selector.selectedKeys().clear();
+                for (int left = added.size(); left > 0; left--) {
+                    register(added.remove());
+                }
+            } catch (IOException | RuntimeException | OutOfMemoryError e) {
+                // The error means that a listener could not start a thread. All later logins depend on this loop.
+                LOG.warn("Failed to watch idle MySQL connections; retrying", e);
+                LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(BATCH_MILLIS));
+            }
+        }
+    }
+
+    private void register(TimedSocket socket) {
+        try {
+            if (!socket.register(selector)) {
+                added.add(socket);
+            }
+        } catch (IOException | CancelledKeyException closed) {
+            socket.notifyListener();
+        }
+    }
+}
