@@ -2,6 +2,7 @@ package io.quorate.probing;
 
 import akka.actor.typed.ActorRef;
 import akka.actor.typed.Behavior;
+import akka.actor.typed.DispatcherSelector;
 import akka.actor.typed.SupervisorStrategy;
 import akka.actor.typed.javadsl.AbstractBehavior;
 import akka.actor.typed.javadsl.ActorContext;
@@ -14,15 +15,16 @@ import java.net.URLEncoder;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.time.InstantSource;
+import java.util.Collections;
 import java.util.HashMap;
 import java.util.HashSet;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import java.util.concurrent.ConcurrentHashMap;
+import java.util.SplittableRandom;
 import java.util.concurrent.Executor;
 import java.util.function.Consumer;
-import java.util.function.Function;
 
 /**
  * Which servers are probed: one {@link Prober} each. Told the wanted set as a whole, it starts and stops probers to
@@ -37,7 +39,8 @@ public final class Fleet extends AbstractBehavior<Fleet.Command> {
     /** Exactly these servers are to be probed from now on. */
     public record Watch(Set<InstanceKey> keys) implements Command {
         public Watch {
-            keys = Set.copyOf(keys);
+            // Set.copyOf is slow for thousands of similar host names, whose hash codes are adjacent.
+            keys = Collections.unmodifiableSet(new HashSet<>(keys));
         }
     }
 
@@ -67,21 +70,32 @@ public final class Fleet extends AbstractBehavior<Fleet.Command> {
         }
     }
 
+    /** The configuration was reloaded. */
+    public enum SettingsChanged implements Command {
+        INSTANCE
+    }
+
     private record Ended(InstanceKey key) implements Command {}
 
     private static final Duration RESTART_AT_FIRST = Duration.ofMillis(200);
     private static final Duration RESTART_AT_MOST = Duration.ofSeconds(30);
     private static final double RESTART_JITTER = 0.2;
 
+    /** Up to so many new servers are probed at once. */
+    private static final int SPREAD_ABOVE = 100;
+
+    private static final Duration SPREAD_PER_SERVER = Duration.ofMillis(10);
+
     private final ServerGateways gateways;
     private final ProbeServices services;
     private final Map<InstanceKey, ActorRef<Prober.Command>> probers = new HashMap<>();
     private final Set<InstanceKey> leaving = new HashSet<>();
     private long started;
+    private Settings scheduledBy;
     private Set<InstanceKey> watched = Set.of();
 
     /** Read by probers that begin, and begin again after a fault. */
-    private final Set<InstanceKey> pulsed = ConcurrentHashMap.newKeySet();
+    private final Sources pulsed = new Sources();
 
     /** As {@link #pulsed}. */
     private volatile Set<InstanceKey> awaited = Set.of();
@@ -90,6 +104,7 @@ public final class Fleet extends AbstractBehavior<Fleet.Command> {
         super(context);
         this.gateways = gateways;
         this.services = services;
+        this.scheduledBy = services.settings().get();
     }
 
     /**
@@ -123,6 +138,7 @@ public final class Fleet extends AbstractBehavior<Fleet.Command> {
                 .onMessage(Offer.class, m -> tell(m.result().key(), new Prober.Offer(m.result())))
                 .onMessage(Pulse.class, this::onPulse)
                 .onMessage(Await.class, this::onAwait)
+                .onMessage(SettingsChanged.class, m -> onSettingsChanged())
                 .onMessage(Ended.class, this::onEnded)
                 .build();
     }
@@ -134,7 +150,28 @@ public final class Fleet extends AbstractBehavior<Fleet.Command> {
                 prober.tell(Prober.Stop.INSTANCE);
             }
         });
-        watched.stream().filter(key -> !probers.containsKey(key)).forEach(this::start);
+        List<InstanceKey> added =
+                watched.stream().filter(key -> !probers.containsKey(key)).toList();
+        added.forEach(key -> start(key, firstDelay(key, added.size())));
+        return this;
+    }
+
+    /** Spreads first probes over the poll interval. The servers of a cluster start together, so that no topology stays incomplete. */
+    private Duration firstDelay(InstanceKey key, int added) {
+        long span = Math.min(scheduledBy.pollPeriod().toMillis(), SPREAD_PER_SERVER.toMillis() * added);
+        return services.clusterIds()
+                .apply(key)
+                .filter(id -> added > SPREAD_ABOVE)
+                .map(id -> Duration.ofMillis(new SplittableRandom(id.hashCode()).nextLong(span)))
+                .orElse(Duration.ZERO);
+    }
+
+    private Behavior<Command> onSettingsChanged() {
+        Settings before = scheduledBy;
+        scheduledBy = services.settings().get();
+        if (!before.equals(scheduledBy)) {
+            probers.values().forEach(prober -> prober.tell(Prober.Reschedule.INSTANCE));
+        }
         return this;
     }
 
@@ -154,16 +191,13 @@ public final class Fleet extends AbstractBehavior<Fleet.Command> {
             probers.remove(look.key());
         }
         ActorRef<Prober.Command> prober = probers.get(look.key());
-        (prober == null ? start(look.key()) : prober).tell(new Prober.ProbeNow(Optional.of(look.replyTo())));
+        (prober == null ? start(look.key(), Duration.ZERO) : prober)
+                .tell(new Prober.ProbeNow(Optional.of(look.replyTo())));
         return this;
     }
 
     private Behavior<Command> onPulse(Pulse pulse) {
-        if (pulse.isPulsed()) {
-            pulsed.add(pulse.key());
-        } else {
-            pulsed.remove(pulse.key());
-        }
+        pulsed.set(pulse.key(), pulse.isPulsed());
         return tell(pulse.key(), new Prober.SetPulsed(pulse.isPulsed()));
     }
 
@@ -183,30 +217,21 @@ public final class Fleet extends AbstractBehavior<Fleet.Command> {
     private Behavior<Command> onAwait(Await await) {
         Set<InstanceKey> before = awaited;
         awaited = await.keys();
-        tellDifference(before, awaited, Prober.SetAwaited::new);
+        before.stream().filter(key -> !awaited.contains(key)).forEach(key -> tell(key, new Prober.SetAwaited(false)));
+        awaited.stream().filter(key -> !before.contains(key)).forEach(key -> tell(key, new Prober.SetAwaited(true)));
         return this;
     }
 
-    private void tellDifference(
-            Set<InstanceKey> before, Set<InstanceKey> now, Function<Boolean, Prober.Command> message) {
-        probers.forEach((key, prober) -> {
-            boolean isOne = now.contains(key);
-            if (isOne != before.contains(key)) {
-                prober.tell(message.apply(isOne));
-            }
-        });
-    }
-
-    private ActorRef<Prober.Command> start(InstanceKey key) {
+    private ActorRef<Prober.Command> start(InstanceKey key, Duration delay) {
         // A restart makes a new gateway, so that a fault of the old one does not stay.
         Behavior<Prober.Command> behavior = Behaviors.supervise(Behaviors.<Prober.Command>setup(context -> {
                     context.getSelf().tell(new Prober.SetPulsed(pulsed.contains(key)));
                     context.getSelf().tell(new Prober.SetAwaited(awaited.contains(key)));
-                    return Prober.create(gateways.forProbing(key), services);
+                    return Prober.create(gateways.forProbing(key), services, pulsed, delay);
                 }))
                 .onFailure(SupervisorStrategy.restartWithBackoff(RESTART_AT_FIRST, RESTART_AT_MOST, RESTART_JITTER));
         String name = "prober-" + URLEncoder.encode(key.toUriAuthority(), StandardCharsets.UTF_8) + "-" + ++started;
-        ActorRef<Prober.Command> prober = getContext().spawn(behavior, name);
+        ActorRef<Prober.Command> prober = getContext().spawn(behavior, name, DispatcherSelector.sameAsParent());
         getContext().watchWith(prober, new Ended(key));
         probers.put(key, prober);
         return prober;
@@ -216,7 +241,7 @@ public final class Fleet extends AbstractBehavior<Fleet.Command> {
         if (leaving.remove(ended.key())) {
             probers.remove(ended.key());
             if (watched.contains(ended.key())) {
-                start(ended.key());
+                start(ended.key(), Duration.ZERO);
             }
         }
         return this;

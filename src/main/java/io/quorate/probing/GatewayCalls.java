@@ -1,85 +1,114 @@
 package io.quorate.probing;
 
 import io.quorate.model.Instance;
+import io.quorate.model.Observation;
 import io.quorate.model.ProbeFailure;
 import io.quorate.mysql.ServerGateway;
 import io.quorate.mysql.sql.ServerException;
 import java.time.Duration;
+import java.time.Instant;
+import java.time.InstantSource;
 import java.util.Optional;
-import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionException;
-import java.util.concurrent.CompletionStage;
-import java.util.concurrent.Executor;
-import org.jspecify.annotations.Nullable;
+import java.util.function.Consumer;
 
-/** A prober's calls to its server, run where they may block. Safe for use by any thread; one call at a time. */
+/** A prober's calls to its server, one at a time, run through the {@link ProbeQueue}. For the prober's thread. */
 final class GatewayCalls {
+    /**
+     * The outcome of a call.
+     *
+     * @param began when it left the queue: waiting in this node is no part of a server's failure
+     * @param instance present after a good probe
+     */
+    record Result(Instant began, Instant ended, Optional<Instance> instance, Optional<ProbeFailure> failure) {
+        Observation after(Observation before) {
+            return failure.map(why -> before.failed(why, began, ended))
+                    .orElseGet(() -> before.seen(instance.orElseThrow(), began, ended));
+        }
+    }
+
+    private interface Call {
+        Optional<Instance> run() throws ServerException;
+    }
 
     private final ServerGateway gateway;
-    private final Executor routine;
-    private final Executor urgent;
+    private final ProbeQueue queue;
+    private final InstantSource clock;
+    private Optional<ProbeQueue.Ticket> ticket = Optional.empty();
+    private volatile Optional<Instant> runningSince = Optional.empty();
 
-    GatewayCalls(ServerGateway gateway, Executor routine, Executor urgent) {
+    GatewayCalls(ServerGateway gateway, ProbeQueue queue, InstantSource clock) {
         this.gateway = gateway;
-        this.routine = routine;
-        this.urgent = urgent;
+        this.queue = queue;
+        this.clock = clock;
     }
 
-    CompletionStage<Instance> probe(boolean isUrgent) {
-        return CompletableFuture.supplyAsync(this::probeNow, isUrgent ? urgent : routine);
+    void probe(Priority priority, Consumer<Result> onEnd) {
+        submit(priority, () -> Optional.of(gateway.probe()), onEnd);
     }
 
-    CompletionStage<Void> ping(Duration timeout, boolean isUrgent) {
-        return CompletableFuture.runAsync(() -> pingNow(timeout), isUrgent ? urgent : routine);
+    void ping(Duration timeout, Priority priority, Consumer<Result> onEnd) {
+        submit(
+                priority,
+                () -> {
+                    gateway.ping(timeout);
+                    return Optional.empty();
+                },
+                onEnd);
     }
 
-    Optional<Duration> silence() {
-        return gateway.silence();
+    private void submit(Priority priority, Call call, Consumer<Result> onEnd) {
+        ticket = Optional.of(queue.submit(priority, () -> onEnd.accept(run(call))));
     }
 
-    /** Gives up the connection, which breaks off a call under way. */
+    private Result run(Call call) {
+        Instant began = clock.instant();
+        runningSince = Optional.of(began);
+        ProbeFailure failure;
+        try {
+            Optional<Instance> instance = call.run();
+            return new Result(began, clock.instant(), instance, Optional.empty());
+        } catch (ServerException e) {
+            failure = e.failure();
+        } catch (RuntimeException | Error e) {
+            failure = new ProbeFailure(
+                    ProbeFailure.Kind.SERVER_ERROR, "the probe failed with an internal error: " + e, false);
+        } finally {
+            runningSince = Optional.empty();
+        }
+        return new Result(began, clock.instant(), Optional.empty(), Optional.of(failure));
+    }
+
+    void raise(Priority priority) {
+        ticket.ifPresent(current -> queue.raise(current, priority));
+    }
+
+    boolean isInTheWay() {
+        return ticket.filter(queue::isInTheWay).isPresent();
+    }
+
+    /** Empty while the call is queued, and once it has ended. */
+    Optional<Instant> runningSince() {
+        return runningSince;
+    }
+
+    /** How long the call has waited for the server or for its address. */
+    Duration silence() {
+        return gateway.silence()
+                .or(() -> runningSince.map(since -> Duration.between(since, clock.instant())))
+                .orElse(Duration.ZERO);
+    }
+
+    void onDisconnect(Runnable listener) {
+        gateway.onDisconnect(listener);
+    }
+
+    /** Closes the connection, which interrupts a running call. */
+    void disconnect() {
+        queue.submit(Priority.IMMEDIATE, gateway::close);
+    }
+
     void close() {
-        urgent.execute(gateway::close);
-    }
-
-    private Instance probeNow() {
-        try {
-            return gateway.probe();
-        } catch (ServerException e) {
-            throw new CallFailed(e);
-        }
-    }
-
-    private void pingNow(Duration timeout) {
-        try {
-            gateway.ping(timeout);
-        } catch (ServerException e) {
-            throw new CallFailed(e);
-        }
-    }
-
-    /** What made a call fail, from the exception of its stage. */
-    static ProbeFailure failureOf(@Nullable Throwable thrown) {
-        Throwable cause =
-                thrown instanceof CompletionException && thrown.getCause() != null ? thrown.getCause() : thrown;
-        if (cause instanceof CallFailed failed) {
-            return failed.reason().failure();
-        }
-        return new ProbeFailure(
-                ProbeFailure.Kind.SERVER_ERROR, "the probe failed with an internal error: " + cause, false);
-    }
-
-    /** Carries a checked exception through a future. */
-    private static final class CallFailed extends RuntimeException {
-        private final transient ServerException reason;
-
-        CallFailed(ServerException reason) {
-            super(reason);
-            this.reason = reason;
-        }
-
-        ServerException reason() {
-            return reason;
-        }
+        ticket.ifPresent(queue::cancel);
+        disconnect();
     }
 }

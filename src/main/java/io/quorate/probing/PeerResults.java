@@ -5,6 +5,7 @@ import io.quorate.model.ServerIdentity;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Optional;
+import java.util.function.Supplier;
 
 /**
  * Decides for one prober when another node's result may replace a local probe. Evidence for a recovery always comes from
@@ -28,16 +29,16 @@ final class PeerResults {
     private static final Duration LOCAL_AFTER_DEMAND = Duration.ofSeconds(3);
 
     private final ProbeSharing sharing;
-    private final Duration pollPeriod;
+    private final Supplier<Settings> settings;
     private Optional<Observation> offered = Optional.empty();
     private Instant demandedAt = Instant.MIN;
     private Instant probedAt = Instant.MIN;
     private boolean hasLocalProbeFailed;
     private boolean awaitsSecondOpinion;
 
-    PeerResults(ProbeSharing sharing, Duration pollPeriod) {
+    PeerResults(ProbeSharing sharing, Supplier<Settings> settings) {
         this.sharing = sharing;
-        this.pollPeriod = pollPeriod;
+        this.settings = settings;
     }
 
     void demanded(Instant now) {
@@ -67,7 +68,11 @@ final class PeerResults {
         }
         if (!result.isLastCheckValid()) {
             // Without the pause, two nodes that cannot reach the server would keep prompting each other.
-            return state.isFailing() || now.isBefore(probedAt.plus(pollPeriod.dividedBy(2))) ? Use.IGNORE : Use.PROBE;
+            return state.isFailing()
+                            || now.isBefore(
+                                    probedAt.plus(settings.get().pollPeriod().dividedBy(2)))
+                    ? Use.IGNORE
+                    : Use.PROBE;
         }
         Observation known = state.observation();
         if (!result.lastSeen().orElseThrow().isAfter(known.lastChecked().orElse(Instant.MIN))) {
@@ -111,6 +116,10 @@ final class PeerResults {
             return SECOND_OPINION;
         }
         boolean relies = role(state) == ProbeSharing.Role.STANDBY && !state.isFailing() && !state.isAwaited();
+        if (state.isFailing() && !state.isPulsed() && !state.isAwaited()) {
+            return settings.get().backoff(state.failures());
+        }
+        Duration pollPeriod = settings.get().pollPeriod();
         return relies ? pollPeriod.plus(GRACE) : pollPeriod;
     }
 

@@ -1,21 +1,43 @@
 package io.quorate.probing;
 
+import io.quorate.model.InstanceKey;
 import io.quorate.model.Observation;
 import java.time.InstantSource;
+import java.util.Optional;
 import java.util.concurrent.Executor;
 import java.util.function.Consumer;
+import java.util.function.Function;
+import java.util.function.Supplier;
 
 /**
  * What all probers of a node share.
  *
  * @param sink receives every observation on the probers' threads; must be quick
- * @param routine runs the regular probes of replicas
- * @param urgent runs the calls that failure detection waits for, so that hung replicas cannot delay them
+ * @param settings gives the current ones; send {@link Fleet.SettingsChanged} after a change
+ * @param clusterIds gives the ID of the cluster that a server is recorded in
  */
 public record ProbeServices(
         Consumer<Observation> sink,
-        Settings settings,
-        Executor routine,
-        Executor urgent,
+        Supplier<Settings> settings,
+        ProbeQueue queue,
         ProbeSharing sharing,
-        InstantSource clock) {}
+        Function<InstanceKey, Optional<String>> clusterIds,
+        InstantSource clock) {
+
+    /** With fixed settings, and without pacing or recorded clusters. */
+    ProbeServices(
+            Consumer<Observation> sink,
+            Settings settings,
+            Executor routine,
+            Executor urgent,
+            ProbeSharing sharing,
+            InstantSource clock) {
+        this(
+                sink,
+                () -> settings,
+                new ProbeQueue(() -> settings, routine, urgent, System::nanoTime),
+                sharing,
+                key -> Optional.empty(),
+                clock);
+    }
+}

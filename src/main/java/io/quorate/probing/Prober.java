@@ -4,20 +4,20 @@ import akka.actor.typed.ActorRef;
 import akka.actor.typed.Behavior;
 import akka.actor.typed.PostStop;
 import akka.actor.typed.PreRestart;
+import akka.actor.typed.javadsl.AbstractBehavior;
 import akka.actor.typed.javadsl.ActorContext;
-import akka.actor.typed.javadsl.BehaviorBuilder;
 import akka.actor.typed.javadsl.Behaviors;
+import akka.actor.typed.javadsl.Receive;
 import akka.actor.typed.javadsl.TimerScheduler;
-import io.quorate.model.Instance;
 import io.quorate.model.Observation;
 import io.quorate.mysql.ServerGateway;
 import java.time.Duration;
-import java.time.Instant;
 import java.time.InstantSource;
 import java.util.Optional;
 import java.util.concurrent.Executor;
 import java.util.function.Consumer;
-import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Looks at one server: resting → probing or pulsing → resting. Owns the server's one probing connection; a call on it
@@ -33,7 +33,11 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>With shared probing, another node's result can replace a regular probe ({@link PeerResults}).
  */
-public final class Prober {
+public final class Prober extends AbstractBehavior<Prober.Command> {
+    private static final Logger LOG = LoggerFactory.getLogger(Prober.class);
+
+    /** Lets a dying server close its port, and its replicas notice. */
+    private static final Duration AFTER_DISCONNECT = Duration.ofMillis(30);
 
     private static final Duration BETWEEN_KNOCKS = Duration.ofMillis(200);
 
@@ -70,43 +74,63 @@ public final class Prober {
         INSTANCE
     }
 
-    private record ProbeOverdue(long attempt) implements Command {}
+    /** The settings have changed. */
+    enum Reschedule implements Command {
+        INSTANCE
+    }
 
-    private record ProbeEnded(
-            long attempt,
-            Instant began,
-            @Nullable Instance instance,
-            @Nullable Throwable failure) implements Command {}
+    private enum Disconnected implements Command {
+        INSTANCE
+    }
 
-    private record PulseEnded(
-            long attempt, Instant began, @Nullable Throwable failure) implements Command {}
+    private enum ProbeOverdue implements Command {
+        INSTANCE
+    }
 
-    private final ActorContext<Command> context;
+    /** @param by tells this prober's calls from those made before a restart */
+    private record CallEnded(GatewayCalls by, GatewayCalls.Result result) implements Command {}
+
+    private enum Phase {
+        RESTING,
+        PROBING,
+        PULSING
+    }
+
+    private final ActorRef<Command> self;
     private final TimerScheduler<Command> timers;
+    private final ProbeServices services;
+    private final Sources sources;
     private final GatewayCalls calls;
-    private final Consumer<Observation> sink;
-    private final Settings settings;
-    private final InstantSource clock;
-    private final ProbeSharing sharing;
     private final PeerResults peers;
-    private long attempts;
+    private ProberState state;
+    private Phase phase = Phase.RESTING;
 
     /** How many of the waiting requests are older than the running probe. */
     private int answerable;
+
+    private boolean isDisconnected;
+    private boolean isReportedOverdue;
+
+    /** Whether the running probe was interrupted to free its thread, which is no failure of the server. */
+    private boolean isYielding;
+
+    /** Whether the running probe repeats one that was interrupted so. */
+    private boolean hasYielded;
 
     private Prober(
             ActorContext<Command> context,
             TimerScheduler<Command> timers,
             ServerGateway gateway,
-            ProbeServices services) {
-        this.context = context;
+            ProbeServices services,
+            Sources sources) {
+        super(context);
+        this.self = context.getSelf();
         this.timers = timers;
-        this.calls = new GatewayCalls(gateway, services.routine(), services.urgent());
-        this.sink = services.sink();
-        this.settings = services.settings();
-        this.clock = services.clock();
-        this.sharing = services.sharing();
-        this.peers = new PeerResults(sharing, settings.pollPeriod());
+        this.services = services;
+        this.sources = sources;
+        this.calls = new GatewayCalls(gateway, services.queue(), services.clock());
+        this.peers = new PeerResults(services.sharing(), services.settings());
+        this.state = ProberState.ofUnprobed(gateway.key());
     }
 
     /**
@@ -126,208 +150,281 @@ public final class Prober {
     }
 
     static Behavior<Command> create(ServerGateway gateway, ProbeServices services) {
+        return create(gateway, services, new Sources(), Duration.ZERO);
+    }
+
+    /** @param delay before the first probe, unless that is requested or the server turns out to be a source or fenced */
+    static Behavior<Command> create(ServerGateway gateway, ProbeServices services, Sources sources, Duration delay) {
         return Behaviors.setup(context -> Behaviors.withTimers(timers -> {
-            Prober prober = new Prober(context, timers, gateway, services);
-            ProberState state = ProberState.ofUnprobed(gateway.key());
-            return prober.startProbe(state);
+            Prober prober = new Prober(context, timers, gateway, services, sources);
+            if (delay.isZero()) {
+                prober.startProbe();
+            } else {
+                timers.startSingleTimer(ProbeDue.INSTANCE, delay);
+            }
+            return prober;
         }));
     }
 
-    // ---- states
-
-    private Behavior<Command> resting(ProberState state) {
-        return receive(state)
-                .onMessage(ProbeNow.class, m -> look(demand(state, m)))
-                .onMessage(SetPulsed.class, m -> resting(armPulse(state.pulsed(m.isPulsed()))))
-                .onMessage(SetAwaited.class, m -> resting(armPulse(state.awaited(m.isAwaited()))))
-                .onMessage(ProbeDue.class, m -> look(state.wanting(Optional.empty())))
-                .onMessage(PulseDue.class, m -> startPulse(state))
-                .onMessage(Offer.class, m -> consider(m.result(), state))
-                .onAnyMessage(m -> Behaviors.same())
-                .build();
-    }
-
-    private Behavior<Command> probing(ProberState state, long attempt) {
-        return receive(state)
-                .onMessage(ProbeNow.class, m -> probing(demand(state, m), attempt))
-                .onMessage(SetPulsed.class, m -> onPulsedWhileProbing(state, m, attempt))
-                .onMessage(SetAwaited.class, m -> probing(state.awaited(m.isAwaited()), attempt))
-                .onMessage(Offer.class, this::keep)
-                .onMessage(ProbeOverdue.class, m -> onProbeOverdue(state, m, attempt))
-                .onMessage(ProbeEnded.class, m -> m.attempt() == attempt ? onProbeEnded(state, m) : Behaviors.same())
-                .onAnyMessage(m -> Behaviors.same())
-                .build();
-    }
-
-    private Behavior<Command> pulsing(ProberState state, long attempt) {
-        return receive(state)
-                .onMessage(ProbeNow.class, m -> pulsing(demand(state, m), attempt))
-                .onMessage(SetPulsed.class, m -> pulsing(state.pulsed(m.isPulsed()), attempt))
-                .onMessage(SetAwaited.class, m -> pulsing(state.awaited(m.isAwaited()), attempt))
-                .onMessage(ProbeDue.class, m -> pulsing(state.wanting(Optional.empty()), attempt))
-                .onMessage(Offer.class, this::keep)
-                .onMessage(PulseEnded.class, m -> m.attempt() == attempt ? onPulseEnded(state, m) : Behaviors.same())
-                .onAnyMessage(m -> Behaviors.same())
-                .build();
-    }
-
-    /** What every state handles alike; late answers, and timers of another state, are dropped. */
-    private BehaviorBuilder<Command> receive(ProberState state) {
-        return Behaviors.receive(Command.class)
+    @Override
+    public Receive<Command> createReceive() {
+        return newReceiveBuilder()
+                .onMessage(CallEnded.class, this::onCallEnded)
+                .onMessage(PulseDue.class, m -> phase == Phase.RESTING ? startPulse() : this)
+                .onMessage(ProbeDue.class, m -> phase == Phase.PROBING ? this : want(Optional.empty()))
+                .onMessage(ProbeNow.class, this::onProbeNow)
+                .onMessage(Offer.class, this::onOffer)
+                .onMessage(ProbeOverdue.class, m -> onProbeOverdue())
+                .onMessage(Disconnected.class, m -> onDisconnected())
+                .onMessage(SetPulsed.class, m -> onRole(state.pulsed(m.isPulsed())))
+                .onMessage(SetAwaited.class, m -> onRole(state.awaited(m.isAwaited())))
+                .onMessage(Reschedule.class, m -> phase == Phase.PROBING ? this : arm())
                 .onMessage(Stop.class, m -> Behaviors.stopped())
-                .onSignal(PreRestart.class, s -> onEnd(state))
-                .onSignal(PostStop.class, s -> onEnd(state));
+                .onSignal(PreRestart.class, s -> onEnd())
+                .onSignal(PostStop.class, s -> onEnd())
+                .build();
+    }
+
+    private Behavior<Command> onRole(ProberState next) {
+        state = next;
+        if (phase != Phase.RESTING) {
+            return reprioritize();
+        }
+        return state.isPinged() && state.observation().lastChecked().isEmpty() ? startProbe() : armPulse();
+    }
+
+    private Behavior<Command> onCallEnded(CallEnded ended) {
+        if (!ended.by().equals(calls)) {
+            return this;
+        }
+        Phase before = phase;
+        phase = Phase.RESTING;
+        isDisconnected = false;
+        return before == Phase.PROBING ? onProbeEnded(ended.result()) : onPulseEnded(ended.result());
+    }
+
+    private void report(Observation seen) {
+        if (settings().limits().logsDead()) {
+            if (seen.failure().isPresent() && (!state.isFailing() || !state.isPinged())) {
+                LOG.info(
+                        "Attempt {} to reach {} failed: {}",
+                        seen.failedAttempts(),
+                        seen.key(),
+                        seen.failure().get().message());
+            } else if (seen.failure().isEmpty() && state.isFailing()) {
+                LOG.info("{} is reachable again", seen.key());
+            }
+        }
+        sources.observed(seen);
+        services.sink().accept(seen);
+        state = state.with(seen);
     }
 
     // ---- results of other nodes
 
-    private Behavior<Command> keep(Offer offer) {
+    private Behavior<Command> onOffer(Offer offer) {
         peers.offer(offer.result());
-        return Behaviors.same();
+        return phase == Phase.RESTING ? rest() : this;
     }
 
-    private Behavior<Command> rest(ProberState state) {
-        return peers.takeOffer().map(result -> consider(result, state)).orElseGet(() -> resting(state));
+    private Behavior<Command> rest() {
+        return peers.takeOffer().map(this::consider).orElse(this);
     }
 
-    private Behavior<Command> consider(Observation result, ProberState state) {
-        return switch (peers.useOf(result, state, clock.instant())) {
-            case IGNORE -> resting(state);
-            case PROBE -> startProbe(state);
-            case ADOPT -> adopt(state.with(result));
+    private Behavior<Command> consider(Observation result) {
+        return switch (peers.useOf(result, state, services.clock().instant())) {
+            case IGNORE -> this;
+            case PROBE -> startProbe();
+            case ADOPT -> adopt(result);
         };
     }
 
     /** The ping keeps the connection open, so that an emergency probe does not find it closed or dropped by a firewall. */
-    private Behavior<Command> adopt(ProberState state) {
-        sink.accept(state.observation());
-        return startPulse(peers.adopted(state) ? arm(state) : state);
+    private Behavior<Command> adopt(Observation result) {
+        report(result);
+        if (peers.adopted(state)) {
+            arm();
+        }
+        return startPulse();
     }
 
     // ---- probes
 
-    private ProberState demand(ProberState state, ProbeNow request) {
-        peers.demanded(clock.instant());
-        return state.wanting(request.replyTo());
+    private Behavior<Command> onProbeNow(ProbeNow request) {
+        peers.demanded(services.clock().instant());
+        return want(request.replyTo());
     }
 
-    private boolean isUrgent(ProberState state) {
-        return state.isPulsed() || state.isAwaited() || peers.isInDemand(clock.instant());
+    private Behavior<Command> want(Optional<ActorRef<Observation>> replyTo) {
+        state = state.wanting(replyTo);
+        return phase == Phase.RESTING ? look() : reprioritize();
     }
 
-    /**
-     * A server that is pulsed or awaited, and fails, is asked for a sign of life first: that tells within the pulse's
-     * time-out whether it still fails, where a full probe of a server that hangs would take seconds.
-     */
-    private Behavior<Command> look(ProberState state) {
-        boolean isAskedFirst = state.isFailing() && (state.isPulsed() || state.isAwaited());
-        return isAskedFirst ? startPulse(state) : startProbe(state);
+    /** A failing server is pinged first where possible: a full probe of a hung server would take seconds. */
+    private Behavior<Command> look() {
+        return state.isFailing() && state.isPinged() ? startPulse() : startProbe();
     }
 
-    private Behavior<Command> startProbe(ProberState state) {
+    private Behavior<Command> startProbe() {
         timers.cancelAll();
-        long attempt = ++attempts;
-        Instant began = clock.instant();
+        phase = Phase.PROBING;
         answerable = state.waiting().size();
-        context.pipeToSelf(
-                calls.probe(isUrgent(state)), (instance, failure) -> new ProbeEnded(attempt, began, instance, failure));
-        timers.startSingleTimer(new ProbeOverdue(attempt), settings.probeTimeout());
-        return probing(state.attempting(began), attempt);
+        isReportedOverdue = false;
+        state = state.attempting(services.clock().instant());
+        calls.probe(priority(), result -> self.tell(new CallEnded(calls, result)));
+        timers.startSingleTimer(ProbeOverdue.INSTANCE, settings().probeTimeout());
+        return this;
     }
 
-    /** The probe may have been overdue for long, as long as nobody replicated from the server. */
-    private Behavior<Command> onPulsedWhileProbing(ProberState state, SetPulsed set, long attempt) {
-        if (set.isPulsed() && !state.isPulsed()) {
-            timers.startSingleTimer(new ProbeOverdue(attempt), settings.probeTimeout());
-        }
-        return probing(state.pulsed(set.isPulsed()), attempt);
-    }
-
-    private Behavior<Command> onProbeOverdue(ProberState state, ProbeOverdue overdue, long attempt) {
+    private Behavior<Command> onProbeOverdue() {
         // A probe of a distant server takes many round trips, so only a single late reply counts.
-        Duration left = calls.silence().map(settings.probeTimeout()::minus).orElse(Duration.ZERO);
-        if (overdue.attempt() == attempt && left.toMillis() > 0) {
-            timers.startSingleTimer(overdue, left);
-        } else if (overdue.attempt() == attempt && state.isPulsed()) {
-            calls.close();
-        } else if (overdue.attempt() == attempt) {
-            // A recovery of its source must not wait for one that does not answer in time.
-            sink.accept(state.observation());
+        Duration left = settings().probeTimeout().minus(calls.silence());
+        if (left.toMillis() > 0) {
+            timers.startSingleTimer(ProbeOverdue.INSTANCE, left);
+            return this;
         }
-        return Behaviors.same();
+        timers.startSingleTimer(ProbeOverdue.INSTANCE, settings().probeTimeout());
+        if (state.isPulsed()) {
+            calls.disconnect();
+            return this;
+        }
+        if (!isReportedOverdue && !hasYielded) {
+            // A recovery of its source must not wait for a replica that does not answer in time.
+            isReportedOverdue = true;
+            services.sink()
+                    .accept(calls.runningSince()
+                            .map(state.observation()::attempted)
+                            .orElse(state.observation()));
+        }
+        if (!hasYielded && calls.isInTheWay()) {
+            isYielding = true;
+            calls.disconnect();
+        }
+        return this;
     }
 
-    private Behavior<Command> onProbeEnded(ProberState state, ProbeEnded ended) {
-        Instant now = clock.instant();
-        Instance instance = ended.instance();
-        Observation observation = instance != null
-                ? state.observation().seen(instance, ended.began(), now)
-                : state.observation().failed(GatewayCalls.failureOf(ended.failure()), ended.began(), now);
-        if (!peers.probed(observation, state)) {
-            return rest(arm(state));
+    private Behavior<Command> onProbeEnded(GatewayCalls.Result result) {
+        timers.cancel(ProbeOverdue.INSTANCE);
+        hasYielded = isYielding && result.failure().isPresent();
+        isYielding = false;
+        if (hasYielded) {
+            return startProbe();
         }
-        sink.accept(observation);
-        state.waiting().subList(0, answerable).forEach(replyTo -> replyTo.tell(observation));
-        ProberState next = state.with(observation).answered(answerable);
-        return state.isProbeWanted() ? look(next) : rest(arm(next.served()));
+        Observation observation = result.after(state.observation());
+        if (peers.probed(observation, state)) {
+            report(observation);
+            state.waiting().subList(0, answerable).forEach(replyTo -> replyTo.tell(observation));
+            state = state.answered(answerable);
+            if (state.isProbeWanted()) {
+                return look();
+            }
+        }
+        arm();
+        return rest();
     }
 
     // ---- pulses
 
-    private Behavior<Command> startPulse(ProberState state) {
-        timers.cancel(PulseDue.INSTANCE);
-        long attempt = ++attempts;
-        Instant began = clock.instant();
-        context.pipeToSelf(
-                calls.ping(settings.pulseTimeout(), isUrgent(state)),
-                (done, failure) -> new PulseEnded(attempt, began, failure));
-        return pulsing(state, attempt);
+    private Behavior<Command> onDisconnected() {
+        isDisconnected = true;
+        if (phase != Phase.RESTING) {
+            return reprioritize();
+        }
+        timers.startSingleTimer(PulseDue.INSTANCE, AFTER_DISCONNECT);
+        return this;
     }
 
-    private Behavior<Command> onPulseEnded(ProberState state, PulseEnded ended) {
-        sharing.pinged(state.observation().key(), ended.failure() == null);
+    private Behavior<Command> startPulse() {
+        timers.cancel(PulseDue.INSTANCE);
+        phase = Phase.PULSING;
+        calls.ping(settings().pulseTimeout(), priority(), result -> self.tell(new CallEnded(calls, result)));
+        return this;
+    }
+
+    private Behavior<Command> onPulseEnded(GatewayCalls.Result result) {
+        services.sharing().pinged(state.observation().key(), result.failure().isEmpty());
         // A replica gets more time to answer than a ping allows.
-        boolean isKeepAlive = !state.isPulsed() && !state.isAwaited() && !state.isFailing();
-        if (ended.failure() == null || isKeepAlive) {
-            return state.isFailing() || state.isProbeWanted() ? startProbe(state) : rest(armPulse(state));
+        boolean isKeepAlive = !state.isPinged() && !state.isFailing();
+        if (result.failure().isEmpty() || isKeepAlive) {
+            if (state.isFailing() || state.isProbeWanted()) {
+                return startProbe();
+            }
+        } else if (state.isProbeWanted() || isEager()) {
+            report(result.after(state.observation()));
+            state.waiting().forEach(replyTo -> replyTo.tell(state.observation()));
+            state = state.served();
+            return arm();
         }
-        if (!state.isProbeWanted() && !isEager(state)) {
-            return rest(armPulse(state));
-        }
-        Observation observation =
-                state.observation().failed(GatewayCalls.failureOf(ended.failure()), ended.began(), clock.instant());
-        sink.accept(observation);
-        state.waiting().forEach(replyTo -> replyTo.tell(observation));
-        return resting(arm(state.with(observation).served()));
+        armPulse();
+        return rest();
     }
 
     // ---- rhythm
 
-    private ProberState arm(ProberState state) {
-        timers.startSingleTimer(ProbeDue.INSTANCE, peers.untilNextProbe(state));
-        return armPulse(state);
+    private Behavior<Command> reprioritize() {
+        calls.raise(priority());
+        return this;
     }
 
-    private boolean isEager(ProberState state) {
-        return (state.isPulsed() && state.failures() <= settings.eagerRetries())
+    private Priority priority() {
+        if (state.isAwaited() || !state.waiting().isEmpty()) {
+            return Priority.IMMEDIATE;
+        }
+        boolean isRequested =
+                isDisconnected || peers.isInDemand(services.clock().instant());
+        boolean isSilent = Sources.hasTimedOut(state.observation());
+        if (state.isPulsed()) {
+            if (isSilent) {
+                return Priority.SILENT_SOURCE;
+            }
+            return isRequested || state.isFailing() ? Priority.REQUESTED : Priority.SOURCE;
+        }
+        if (hasYielded || (isRequested && isSilent)) {
+            return Priority.RETRY;
+        }
+        if (isRequested) {
+            return state.observation().above().filter(sources::isSilent).isPresent()
+                    ? Priority.EVIDENCE
+                    : Priority.REQUESTED;
+        }
+        return state.isFailing() ? Priority.DEAD : Priority.ROUTINE;
+    }
+
+    private Behavior<Command> arm() {
+        timers.startSingleTimer(ProbeDue.INSTANCE, peers.untilNextProbe(state));
+        return armPulse();
+    }
+
+    private boolean isEager() {
+        return (state.isPulsed() && state.failures() <= settings().eagerRetries())
                 || (state.isAwaited() && !state.isFailing());
     }
 
-    private ProberState armPulse(ProberState state) {
-        if (isEager(state)) {
-            timers.startSingleTimer(PulseDue.INSTANCE, settings.pulsePeriod());
+    private Behavior<Command> armPulse() {
+        if (isEager()) {
+            Settings settings = settings();
+            boolean isBudgeted = !state.isFailing() && !state.isAwaited() && !isDisconnected;
+            Duration period = isBudgeted ? settings.pingPeriod(sources.count()) : settings.pulsePeriod();
+            timers.startSingleTimer(PulseDue.INSTANCE, period);
+            if (!period.equals(settings.pulsePeriod())) {
+                calls.onDisconnect(() -> self.tell(Disconnected.INSTANCE));
+            }
         } else if (state.isAwaited() && state.isFailing()) {
             timers.startSingleTimer(PulseDue.INSTANCE, BETWEEN_KNOCKS);
         } else {
             timers.cancel(PulseDue.INSTANCE);
         }
-        return state;
+        return this;
     }
 
-    private Behavior<Command> onEnd(ProberState state) {
-        sharing.forget(state.observation().key());
+    private Settings settings() {
+        return services.settings().get();
+    }
+
+    private Behavior<Command> onEnd() {
+        services.sharing().forget(state.observation().key());
         calls.close();
         state.waiting().forEach(replyTo -> replyTo.tell(state.observation()));
-        return Behaviors.same();
+        return this;
     }
 }

@@ -66,6 +66,10 @@ record ProberState(
         return new ProberState(observation, isPulsed, awaited, isProbeWanted, failures, waiting);
     }
 
+    boolean isPinged() {
+        return isPulsed || isAwaited;
+    }
+
     boolean isFailing() {
         return observation.failure().isPresent();
     }

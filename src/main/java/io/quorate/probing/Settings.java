@@ -12,9 +12,38 @@ import java.time.Duration;
  *     others get what the gateway allows
  * @param eagerRetries how many times a pulsed server that fails is tried again at the pulse rhythm before the poll
  *     rhythm is enough
+ * @param limits what applies to large fleets and to unreachable servers
  */
 public record Settings(
-        Duration pollPeriod, Duration pulsePeriod, Duration pulseTimeout, Duration probeTimeout, int eagerRetries) {
+        Duration pollPeriod,
+        Duration pulsePeriod,
+        Duration pulseTimeout,
+        Duration probeTimeout,
+        int eagerRetries,
+        Limits limits) {
+
+    /** Bounds the time to notice a hung source, whatever the budget. */
+    private static final Duration LONGEST_BUDGETED_PING = Duration.ofSeconds(2);
+
+    /**
+     * Bounds on the work of probing.
+     *
+     * @param pingsPerSecond {@code MaxPingsPerSecond}; 0 for no limit
+     * @param concurrency {@code DiscoveryMaxConcurrency}
+     * @param deadConcurrency {@code DeadInstanceDiscoveryMaxConcurrency}; 0 for the default
+     * @param deadFactor {@code DeadInstancePollSecondsMultiplyFactor}
+     * @param deadPollMax {@code DeadInstancePollSecondsMax}
+     * @param logsDead {@code DeadInstanceDiscoveryLogsEnabled}
+     */
+    public record Limits(
+            int pingsPerSecond,
+            int concurrency,
+            int deadConcurrency,
+            double deadFactor,
+            Duration deadPollMax,
+            boolean logsDead) {
+        public static final Limits DEFAULT = new Limits(300, 300, 0, 1, Duration.ofMinutes(5), false);
+    }
 
     public static final Settings DEFAULT = new Settings(
             Duration.ofSeconds(5), Duration.ofMillis(100), Duration.ofMillis(400), Duration.ofMillis(1000), 300);
@@ -24,6 +53,27 @@ public record Settings(
         requirePositive("PulseMilliseconds", pulsePeriod);
         requirePositive("PulseTimeoutMilliseconds", pulseTimeout);
         requirePositive("the probe time-out", probeTimeout);
+    }
+
+    /** With the default limits. */
+    public Settings(
+            Duration pollPeriod, Duration pulsePeriod, Duration pulseTimeout, Duration probeTimeout, int eagerRetries) {
+        this(pollPeriod, pulsePeriod, pulseTimeout, probeTimeout, eagerRetries, Limits.DEFAULT);
+    }
+
+    /** The ping interval of a healthy source when so many share the budget. */
+    Duration pingPeriod(int sources) {
+        long budgeted = limits.pingsPerSecond() == 0
+                ? 0
+                : Math.min(1000L * sources / limits.pingsPerSecond(), LONGEST_BUDGETED_PING.toMillis());
+        return budgeted > pulsePeriod.toMillis() ? Duration.ofMillis(budgeted) : pulsePeriod;
+    }
+
+    /** The probe interval of a server that is not pinged, after so many failures in a row. */
+    Duration backoff(int failures) {
+        double millis = Math.min(pollPeriod.toMillis() * Math.pow(limits.deadFactor(), failures), (double)
+                limits.deadPollMax().toMillis());
+        return Duration.ofMillis(Math.max(pollPeriod.toMillis(), (long) millis));
     }
 
     private static void requirePositive(String key, Duration value) {

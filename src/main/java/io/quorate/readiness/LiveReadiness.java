@@ -160,7 +160,7 @@ public final class LiveReadiness implements ReadinessQueries {
         return new Outlooks(
                 rules.apply(cluster),
                 new Outlooks.Scene(
-                        cluster.topology(),
+                        report.asReachedByLeader(cluster.topology(), now),
                         cluster.alias(),
                         cluster.domain(),
                         cluster.diagnoses(),

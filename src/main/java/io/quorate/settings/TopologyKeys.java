@@ -82,6 +82,10 @@ public final class TopologyKeys {
             .says("Ping [timeout](../monitoring.md), per reply. A missed ping triggers probes of the"
                     + " server and its replicas, and is not enough for a failover. Keep it above the"
                     + " round-trip time.");
+    public static final Key<Integer> MAX_PINGS_PER_SECOND = AREA.count("MaxPingsPerSecond", 300)
+            .from(Origin.QUORATE)
+            .says("Budget for pings of healthy sources; 0 = no limit. Above it, the interval grows to at most 2 s,"
+                    + " and a closed connection triggers a ping at once. See [sizing](../sizing.md).");
     public static final Key<Integer> WRITE_PROBE_SECONDS = AREA.count("WriteProbeSeconds", 0)
             .from(Origin.QUORATE)
             .says("Interval at which the leader tests commits by writing one row on each writable"

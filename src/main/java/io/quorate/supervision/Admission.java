@@ -16,6 +16,8 @@ import java.util.TreeSet;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Which servers are to be watched by what others tell of them. Only the leader proposes, and nothing twice at a time.
@@ -23,6 +25,7 @@ import java.util.stream.Collectors;
  * <p>Belongs to one actor, which calls {@link #ended} on its own thread for each outcome that was handed out.
  */
 final class Admission {
+    private static final Logger LOG = LoggerFactory.getLogger(Admission.class);
 
     /** How long a server that was dismissed is not looked at again on the word of its source. */
     private static final Duration DISMISSED_FOR = Duration.ofHours(1);
@@ -37,6 +40,7 @@ final class Admission {
     private final InstantSource clock;
     private final Proposals proposals;
     private final Set<InstanceKey> proposed = new HashSet<>();
+    private final Set<InstanceKey> logged = new HashSet<>();
 
     Admission(ReplicatedLog log, Supplier<DiscoverySettings> settings, InstantSource clock, Proposals proposals) {
         this.log = log;
@@ -64,7 +68,7 @@ final class Admission {
 
     /** Those of the known servers that may be looked at: an ignore filter may be younger than what is known. */
     Set<InstanceKey> admitted(Set<InstanceKey> known) {
-        return known.stream().filter(key -> !settings.get().ignores(key)).collect(Collectors.toUnmodifiableSet());
+        return known.stream().filter(key -> !settings.get().ignores(key)).collect(Collectors.toSet());
     }
 
     /** The server goes by another name than the one it was found under: watch it under its own. */
@@ -88,6 +92,11 @@ final class Admission {
     /** Forgets a server that is refused. */
     void dismiss(InstanceKey key) {
         if (log.leadership().isLeader() && proposed.add(key)) {
+            if (settings.get().logsSkipped() && logged.add(key)) {
+                LOG.info(
+                        "{} is not monitored: its replication user matches DiscoveryIgnoreReplicationUsernameFilters",
+                        key);
+            }
             propose(new FleetChange.Forget(List.of(key), clock.instant().plus(DISMISSED_FOR)), Set.of(key));
         }
     }

@@ -44,9 +44,9 @@ final class ClusterContexts {
 
     /** A fenced server belongs to its successor's cluster for as long as the fence lasts. */
     private static Stream<InstanceKey> replaced(Topology topology, ServerStatuses statuses) {
-        return statuses.all().stream()
-                .filter(status -> topology.member(status.key()).isPresent()
-                        || topology.member(status.primary()).isPresent())
+        return topology.members().stream()
+                .flatMap(
+                        member -> Stream.concat(statuses.of(member.key()).stream(), statuses.withPrimary(member.key())))
                 .filter(status -> statuses.isFenced(status.key()))
                 .flatMap(status -> Stream.of(status.key(), status.primary()));
     }

@@ -12,12 +12,14 @@ import java.util.List;
  * @param ignoredReplicas replicas not followed downwards ({@code DiscoveryIgnoreReplicaHostnameFilters})
  * @param ignoredAccounts replicas not watched, by the account they replicate with ({@code
  *     DiscoveryIgnoreReplicationUsernameFilters})
+ * @param logsSkipped {@code EnableDiscoveryFiltersLogs}
  */
 public record DiscoverySettings(
         List<UserPattern> ignored,
         List<UserPattern> ignoredSources,
         List<UserPattern> ignoredReplicas,
-        List<UserPattern> ignoredAccounts) {
+        List<UserPattern> ignoredAccounts,
+        boolean logsSkipped) {
 
     public DiscoverySettings {
         ignored = List.copyOf(ignored);
@@ -45,6 +47,9 @@ public record DiscoverySettings(
     }
 
     private static boolean matches(List<UserPattern> patterns, InstanceKey key) {
+        if (patterns.isEmpty()) {
+            return false;
+        }
         String text = key.toString();
         return patterns.stream().anyMatch(p -> p.isFoundIn(text));
     }

@@ -17,6 +17,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.UUID;
+import java.util.function.Function;
 
 /** Fills in what a probe of one server alone cannot tell: transactions it has and its source has not. Not thread-safe. */
 final class ErrantCheck {
@@ -34,10 +35,13 @@ final class ErrantCheck {
     /**
      * The observation with its errant set, as far as the last readings of the servers above it tell.
      *
-     * @param recoveries all that are remembered, takeovers included: a source that died just after its promotion was last
+     * @param recoveries those that involve a server, takeovers included: a source that died just after its promotion was last
      *     read as a replica, and its replicas have more than that reading of what its predecessor wrote
      */
-    Observation fill(Observation probe, Map<InstanceKey, Observation> known, List<RecoveryRecord> recoveries) {
+    Observation fill(
+            Observation probe,
+            Map<InstanceKey, Observation> known,
+            Function<InstanceKey, List<RecoveryRecord>> recoveries) {
         Optional<Suspect> before = Optional.ofNullable(suspects.remove(probe.key()));
         Optional<Observation> source = probe.instance().flatMap(Instance::above).map(known::get);
         Optional<GtidSet> own = executed(probe);
@@ -77,9 +81,11 @@ final class ErrantCheck {
 
     /** The replica itself and the primaries that its source has replaced. */
     private static Lineage localWriters(
-            Instance replica, Map<InstanceKey, Observation> known, List<RecoveryRecord> recoveries) {
+            Instance replica,
+            Map<InstanceKey, Observation> known,
+            Function<InstanceKey, List<RecoveryRecord>> recoveries) {
         List<Instance> writers = new ArrayList<>(List.of(replica));
-        for (RecoveryRecord recovery : recoveries) {
+        for (RecoveryRecord recovery : replica.above().map(recoveries).orElse(List.of())) {
             if (recovery.kind().replacesHead() && recovery.successor().equals(replica.above())) {
                 Optional.ofNullable(known.get(recovery.failure().key()))
                         .flatMap(Observation::instance)
@@ -94,7 +100,9 @@ final class ErrantCheck {
     }
 
     private static Lineage lineage(
-            Instance instance, Map<InstanceKey, Observation> known, List<RecoveryRecord> recoveries) {
+            Instance instance,
+            Map<InstanceKey, Observation> known,
+            Function<InstanceKey, List<RecoveryRecord>> recoveries) {
         List<UUID> uuids = new ArrayList<>();
         List<Long> serverIds = new ArrayList<>();
         Set<InstanceKey> walked = new HashSet<>(Set.of(instance.key()));
@@ -107,7 +115,8 @@ final class ErrantCheck {
                 a.group().flatMap(g -> GtidSource.parseUuid(g.groupName())).ifPresent(uuids::add);
                 serverIds.add(a.serverId());
             });
-            at = ancestor.flatMap(Instance::above).or(() -> seen.flatMap(s -> Promotions.replacedBy(s, recoveries)));
+            at = ancestor.flatMap(Instance::above)
+                    .or(() -> seen.flatMap(s -> Promotions.replacedBy(s, recoveries.apply(s.key()))));
         }
         if (at.isPresent() && at.get().equals(instance.key())) {
             // A ring: what it wrote itself comes back to it.

@@ -24,7 +24,7 @@ final class Promotions {
      * The observation with the source left out that the server has given up since. One of a server that answers is
      * unchanged: it says itself what it replicates from.
      *
-     * @param recoveries all that are remembered, takeovers included
+     * @param recoveries at least those that promoted the server, takeovers included
      */
     static Observation heeded(Observation seen, List<RecoveryRecord> recoveries) {
         return replacedBy(seen, recoveries)

@@ -181,7 +181,7 @@ final class RecoveryDesk {
         return topology.member(key)
                 .map(Member::observation)
                 .filter(seen -> seen.above().isPresent())
-                .flatMap(seen -> Promotions.replacedBy(seen, history().recoveries()))
+                .flatMap(seen -> Promotions.replacedBy(seen, history().involving(key)))
                 .isPresent();
     }
 

@@ -41,7 +41,7 @@ import org.slf4j.LoggerFactory;
  * <p>Whatever an operator did to the server in between counts: one that was opened for writes, given another source, or
  * set aside is left alone.
  *
- * <p>For the supervisors' thread.
+ * <p>For one thread at a time.
  */
 public final class RejoinWatch {
 

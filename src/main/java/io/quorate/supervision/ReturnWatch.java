@@ -4,7 +4,6 @@ import io.quorate.log.ReplicatedLog;
 import io.quorate.model.Instance;
 import io.quorate.model.InstanceKey;
 import io.quorate.model.Observation;
-import io.quorate.model.RecoveryRecord;
 import io.quorate.model.ServerStatus;
 import io.quorate.model.ServerStatus.Event;
 import io.quorate.model.ServerStatus.Mark;
@@ -37,7 +36,7 @@ import org.slf4j.LoggerFactory;
  * Keeps fenced servers read-only, and records when a server rejoins or becomes the primary again. Only the leader acts, and
  * only on committed statuses. A failed action is repeated after the next probe.
  *
- * <p>Call from the supervisors' thread; each {@link FenceCheck} runs on the executor for operations.
+ * <p>Call from one thread at a time; each {@link FenceCheck} runs on the executor for operations.
  */
 public final class ReturnWatch {
 
@@ -57,7 +56,7 @@ public final class ReturnWatch {
     private CompletableFuture<?> migration = CompletableFuture.completedFuture(null);
     private RecoveryHistory history = RecoveryHistory.EMPTY;
     private ServerStatuses statuses = ServerStatuses.EMPTY;
-    private Map<InstanceKey, List<ServerStatus>> byPrimary = Map.of();
+
     private Set<InstanceKey> recovering = Set.of();
     private Set<InstanceKey> awaited = Set.of();
 
@@ -85,7 +84,7 @@ public final class ReturnWatch {
         }
         refresh(isLeader ? with.log().state().recoveries() : RecoveryHistory.EMPTY);
         statuses.of(seen.key()).filter(ReturnWatch::isTracked).ifPresent(status -> review(status, seen));
-        byPrimary.getOrDefault(seen.key(), List.of()).forEach(this::releaseIfRebuilt);
+        statuses.withPrimary(seen.key()).filter(ReturnWatch::isTracked).forEach(this::releaseIfRebuilt);
     }
 
     private void migrate() {
@@ -103,11 +102,7 @@ public final class ReturnWatch {
         }
         history = latest;
         statuses = latest.servers();
-        byPrimary = statuses.all().stream()
-                .filter(ReturnWatch::isTracked)
-                .collect(Collectors.groupingBy(ServerStatus::primary));
-        recovering = latest.recoveries().stream()
-                .filter(RecoveryRecord::isRunning)
+        recovering = latest.running().stream()
                 .map(recovery -> recovery.failure().key())
                 .collect(Collectors.toSet());
         Set<InstanceKey> fenced = statuses.all().stream()

@@ -1,6 +1,7 @@
 package io.quorate.supervision;
 
 import akka.actor.typed.ActorRef;
+import akka.actor.typed.DispatcherSelector;
 import akka.actor.typed.javadsl.ActorContext;
 import io.quorate.model.InstanceKey;
 import io.quorate.model.Observation;
@@ -156,7 +157,8 @@ final class Seats {
                 name,
                 n -> context.spawn(
                         factory.create(n),
-                        "supervisor-" + URLEncoder.encode(n, StandardCharsets.UTF_8) + "-" + ++started));
+                        "supervisor-" + URLEncoder.encode(n, StandardCharsets.UTF_8) + "-" + ++started,
+                        DispatcherSelector.sameAsParent()));
     }
 
     private void updatePulse(InstanceKey key) {

@@ -45,9 +45,9 @@ final class SourceChanges {
         seen.above().ifPresent(related::add);
         related.removeIf(other -> other.equals(key) || !known.containsKey(other));
         boolean isOwnChange = state.notes().maintenances().containsKey(key)
-                || state.recoveries().recoveries().stream()
-                        .anyMatch(recovery -> recovery.isRunning()
-                                && related.contains(recovery.failure().key()));
+                || state.recoveries().running().stream()
+                        .anyMatch(
+                                recovery -> related.contains(recovery.failure().key()));
         return isOwnChange ? Set.of() : related;
     }
 

@@ -12,6 +12,7 @@ import io.quorate.analysis.AnalysisChangelog;
 import io.quorate.analysis.AnalysisMemory;
 import io.quorate.analysis.Analyzer;
 import io.quorate.analysis.Diagnosis;
+import io.quorate.analysis.DiagnosisCode;
 import io.quorate.analysis.ForcedReconnect;
 import io.quorate.analysis.WaitingReplicas;
 import io.quorate.model.Annotations;
@@ -112,6 +113,7 @@ public final class Supervisor extends AbstractBehavior<Supervisor.Command> {
     private AnalysisMemory memory;
     private AnalysisChangelog changelog = AnalysisChangelog.EMPTY;
     private Topology topology;
+    private List<Diagnosis> published = List.of();
     private Instant commandsPendingUntil = Instant.MIN;
 
     private Supervisor(
@@ -196,9 +198,43 @@ public final class Supervisor extends AbstractBehavior<Supervisor.Command> {
     private Behavior<Command> onLookAgain() {
         crew.finishInterrupted(now());
         if (!observations.isEmpty()) {
-            review();
+            Instant now = now();
+            List<Diagnosis> diagnoses = analyze(now);
+            if (!isUnchanged(diagnoses, now)) {
+                review(diagnoses, now);
+            }
         }
         return this;
+    }
+
+    /** Whether a healthy cluster is as last published, and has no state that changes with time alone. */
+    private boolean isUnchanged(List<Diagnosis> diagnoses, Instant now) {
+        if (!desk.isIdle() || !crew.isIdle() || diagnoses.size() != published.size()) {
+            return false;
+        }
+        for (int i = 0; i < diagnoses.size(); i++) {
+            Diagnosis before = published.get(i);
+            Diagnosis after = diagnoses.get(i);
+            if (before.code() != DiagnosisCode.NO_PROBLEM
+                    || after.code() != DiagnosisCode.NO_PROBLEM
+                    || !before.key().equals(after.key())
+                    || !before.warnings().equals(after.warnings())) {
+                return false;
+            }
+        }
+        Duration poll = environment.policy(name).analysis().pollPeriod();
+        return topology.members().stream()
+                .allMatch(member -> isSteady(member) && member.observation().isCheckedWithin(poll, now));
+    }
+
+    private static boolean isSteady(Member member) {
+        Annotations notes = member.annotations();
+        return member.isLastCheckValid()
+                && (member.observation().above().isEmpty() || member.isReplicating())
+                && notes.downtime().isEmpty()
+                && notes.clusterDowntime().isEmpty()
+                && notes.maintenance().isEmpty()
+                && !notes.tags().containsKey(ReconnectIntent.TAG);
     }
 
     private Behavior<Command> onIfIdle(IfIdle question) {
@@ -236,8 +272,15 @@ public final class Supervisor extends AbstractBehavior<Supervisor.Command> {
 
     private void review() {
         Instant now = now();
-        List<Diagnosis> diagnoses =
-                Analyzer.analyze(topology, environment.policy(name).analysis(), memory, now);
+        review(analyze(now), now);
+    }
+
+    private List<Diagnosis> analyze(Instant now) {
+        return Analyzer.analyze(topology, environment.policy(name).analysis(), memory, now);
+    }
+
+    private void review(List<Diagnosis> diagnoses, Instant now) {
+        published = diagnoses;
         votes.update(topology, diagnoses);
         changelog = changelog.after(topology, diagnoses, now);
         Map<InstanceKey, String> objections = desk.objections();

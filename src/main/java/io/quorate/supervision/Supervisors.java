@@ -65,6 +65,13 @@ public final class Supervisors extends AbstractBehavior<Supervisors.Command> {
     /** This node has begun to lead, in this epoch. */
     public record Leads(long epoch) implements Command {}
 
+    /** Runs the action once earlier messages are handled, to measure this actor's backlog. */
+    public record Echo(Runnable action) implements Command {}
+
+    private enum UpdateWatched implements Command {
+        INSTANCE
+    }
+
     private enum TidyUp implements Command {
         INSTANCE
     }
@@ -99,6 +106,11 @@ public final class Supervisors extends AbstractBehavior<Supervisors.Command> {
     private static final Duration TIDY_UP = Duration.ofMinutes(1);
 
     private static final Duration SEE_AGAIN = Duration.ofMillis(500);
+
+    /** Updating the watched set takes time in proportion to the fleet, so a large fleet collects new servers first. */
+    private static final int LARGE_FLEET = 200;
+
+    private static final Duration COLLECT_FOR = Duration.ofMillis(200);
 
     private final TimerScheduler<Command> timers;
     private final ReplicatedLog log;
@@ -189,6 +201,8 @@ public final class Supervisors extends AbstractBehavior<Supervisors.Command> {
                 .onMessage(ProposalEnded.class, this::onProposalEnded)
                 .onMessage(TidyUp.class, m -> onTidyUp())
                 .onMessage(Idle.class, this::onIdle)
+                .onMessage(Echo.class, this::onEcho)
+                .onMessage(UpdateWatched.class, m -> onUpdateWatched())
                 .onMessage(Leads.class, this::onLeads)
                 .onMessage(SeeToInheritance.class, this::onSeeToInheritance)
                 .build();
@@ -224,10 +238,9 @@ public final class Supervisors extends AbstractBehavior<Supervisors.Command> {
             return;
         }
         followSourceChange(observation);
-        List<RecoveryRecord> recoveries = log.state().recoveries().recoveries();
+        List<RecoveryRecord> recoveries = log.state().recoveries().involving(key);
         Observation promoted = Promotions.heeded(sourceChanges.corrected(observation), recoveries);
-        Observation filled =
-                withErrant(Promotions.withInheritedSemiSync(promoted, recoveries, seats.observations()), recoveries);
+        Observation filled = withErrant(Promotions.withInheritedSemiSync(promoted, recoveries, seats.observations()));
         seats.place(filled, replyTo);
         filled.instance().ifPresent(instance -> admission.proposeNeighbours(instance, watched));
         // Last: whatever goes wrong there, the server is looked after.
@@ -246,8 +259,8 @@ public final class Supervisors extends AbstractBehavior<Supervisors.Command> {
                 .ifPresent(source -> seats.place(sourceChanges.corrected(source), Optional.empty()));
     }
 
-    private Observation withErrant(Observation observation, List<RecoveryRecord> recoveries) {
-        return errantCheck.fill(observation, seats.observations(), recoveries);
+    private Observation withErrant(Observation observation) {
+        return errantCheck.fill(observation, seats.observations(), log.state().recoveries()::involving);
     }
 
     // ---- what somebody asks for
@@ -323,7 +336,11 @@ public final class Supervisors extends AbstractBehavior<Supervisors.Command> {
     private Behavior<Command> onStateApplied() {
         ClusterState before = seen;
         seen = log.state();
-        watch(seen);
+        if (known.size() < LARGE_FLEET || seen.fleet().known().size() <= known.size()) {
+            watch(seen);
+        } else if (!timers.isTimerActive(UpdateWatched.INSTANCE)) {
+            timers.startSingleTimer(UpdateWatched.INSTANCE, COLLECT_FOR);
+        }
         if (Marked.areSame(before, seen)) {
             seats.tellNotes(seen.notes().changedSince(before.notes()));
             seats.tellNotesOf(seen.clusters().downtimesChangedSince(before.clusters()));
@@ -353,6 +370,16 @@ public final class Supervisors extends AbstractBehavior<Supervisors.Command> {
             fleet.tell(new Fleet.Watch(watched));
             gone.forEach(seats::remove);
         }
+    }
+
+    private Behavior<Command> onUpdateWatched() {
+        watch(log.state());
+        return this;
+    }
+
+    private Behavior<Command> onEcho(Echo echo) {
+        echo.action().run();
+        return this;
     }
 
     private Behavior<Command> onIdle(Idle idle) {

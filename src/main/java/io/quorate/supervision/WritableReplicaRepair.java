@@ -27,7 +27,7 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Sets a writable replica read-only where {@code RecoverWritableReplicas} allows it. This runs as an operation, so it locks
- * the server, probes it again and yields to recoveries. For the supervisors' thread.
+ * the server, probes it again and yields to recoveries. For one thread at a time.
  */
 public final class WritableReplicaRepair {
 

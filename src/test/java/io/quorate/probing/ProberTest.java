@@ -115,6 +115,7 @@ class ProberTest {
 
     @Test
     void thatAProbeTakesTooLongIsToldBeforeItEnds() {
+        server.silence = Optional.of(SETTINGS.probeTimeout());
         Deque<Observation> first = new ConcurrentLinkedDeque<>();
         kit.spawn(
                 Prober.create(server, first::add, SETTINGS, hung -> {}, () -> Instant.parse("2026-03-01T10:00:00Z")),
@@ -131,6 +132,7 @@ class ProberTest {
     /** It was promoted a moment ago, and hangs. */
     @Test
     void aProbeIsBrokenOffIfItTakesTooLongOfAServerThatGetsReplicas() {
+        server.silence = Optional.of(SETTINGS.probeTimeout());
         AtomicInteger calls = new AtomicInteger();
         Executor firstHangs = call -> {
             if (calls.incrementAndGet() > 1) {

@@ -41,6 +41,8 @@ final class ScriptedGateway implements ServerGateway {
     final AtomicInteger probes = new AtomicInteger();
     final AtomicInteger pings = new AtomicInteger();
     final AtomicInteger closes = new AtomicInteger();
+    volatile Optional<Duration> silence = Optional.empty();
+    volatile Runnable disconnect = () -> {};
 
     ScriptedGateway(InstanceKey key) {
         this.key = key;
@@ -52,6 +54,16 @@ final class ScriptedGateway implements ServerGateway {
 
     void answer() {
         failure = Optional.empty();
+    }
+
+    @Override
+    public Optional<Duration> silence() {
+        return silence;
+    }
+
+    @Override
+    public void onDisconnect(Runnable listener) {
+        disconnect = listener;
     }
 
     private void check() throws ServerException {

@@ -1,9 +1,11 @@
 package io.quorate.readiness;
 
+import io.quorate.model.nodes.NodesReport;
 import static io.quorate.readmodel.SampleServers.key;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.analysis.AnalysisSettings;
+import io.quorate.model.Topologies;
 import io.quorate.readmodel.FakeLog;
 import io.quorate.readmodel.LiveReadModel;
 import io.quorate.readmodel.SampleServers;
@@ -13,6 +15,8 @@ import io.quorate.statemachine.ClusterChange;
 import java.time.Instant;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -51,5 +55,27 @@ class LiveReadinessTest {
         log.propose(new ClusterChange.SetPolicy("c-1", true, new TreeMap<>(Map.of("recoverPrimary", "false"))));
         foresight.readiness(readModel.view());
         assertThat(asked).hasValue(2 * once);
+    }
+
+    @Test
+    void aReplicaThatTheLeaderCannotReachIsNoSuccessor() {
+        readModel.publish(Topologies.parse("db1 primary\n+ db2\n+ db3"));
+        assertThat(successorWithout("db2")).contains("db3:3306");
+        assertThat(successorWithout("db3")).contains("db2:3306");
+    }
+
+    private Optional<String> successorWithout(String unreached) {
+        NodesReport nodes = new NodesReport(
+                "n", Optional.of("n"), Set.of(), true, 3, List.of(), List.of(), 0, 0, false, Set.of(key(unreached)));
+        return new LiveReadiness(
+                        readModel,
+                        cluster -> new Outlooks.Rules(RecoveryPolicy.DEFAULT, AnalysisSettings.DEFAULT),
+                        () -> NamedFilters.NONE,
+                        () -> nodes,
+                        () -> Topologies.NOW)
+                .readiness(readModel.view().cluster("db1:3306").orElseThrow())
+                .orElseThrow()
+                .summary()
+                .successor();
     }
 }

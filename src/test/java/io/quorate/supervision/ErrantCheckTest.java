@@ -31,7 +31,7 @@ class ErrantCheckTest {
         Topology topology = Topologies.parse(drawn);
         Map<InstanceKey, Observation> known = topology.members().stream()
                 .collect(Collectors.toMap(Member::key, member -> Promotions.heeded(member.observation(), recoveries)));
-        return check.fill(topology.member(DB3).orElseThrow().observation(), known, recoveries)
+        return check.fill(topology.member(DB3).orElseThrow().observation(), known, key -> recoveries)
                 .instance()
                 .orElseThrow()
                 .gtid()

@@ -77,7 +77,7 @@ class NeighboursTest {
     }
 
     static DiscoverySettings settings(String ignored, String sources, String replicas) {
-        return new DiscoverySettings(patterns(ignored), patterns(sources), patterns(replicas), List.of());
+        return new DiscoverySettings(patterns(ignored), patterns(sources), patterns(replicas), List.of(), true);
     }
 
     private static List<UserPattern> patterns(String text) {

@@ -8,7 +8,6 @@ import akka.actor.typed.javadsl.AskPattern;
 import io.quorate.app.log.LogProvider;
 import io.quorate.audit.Audit;
 import io.quorate.concurrent.PeriodicTask;
-import io.quorate.config.Configuration;
 import io.quorate.config.LiveConfiguration;
 import io.quorate.config.mapping.ToPeers;
 import io.quorate.config.mapping.ToProbing;
@@ -18,16 +17,23 @@ import io.quorate.model.Observation;
 import io.quorate.model.RecoveryRecord;
 import io.quorate.mysql.ServerGateways;
 import io.quorate.probing.Fleet;
+import io.quorate.probing.LagMeter;
+import io.quorate.probing.ProbeQueue;
 import io.quorate.probing.ProbeServices;
+import io.quorate.probing.Settings;
+import io.quorate.statemachine.ClusterBook;
 import io.quorate.supervision.peers.Peers;
 import java.time.Duration;
 import java.time.InstantSource;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
 
 /** Starts the probers and connects them to the other nodes. */
 final class PeerWiring implements Peers.Host {
+
+    static final DispatcherSelector SUPERVISION = DispatcherSelector.fromConfig("quorate.supervision");
 
     private static final Duration CHECK_LIMIT = Duration.ofSeconds(15);
 
@@ -36,6 +42,8 @@ final class PeerWiring implements Peers.Host {
     private final LogProvider provider;
     private final InstantSource clock;
     private final Peers peers;
+    private final Supplier<Settings> settings;
+    private final ProbeQueue queue;
     private volatile ActorRef<Fleet.Command> fleet;
 
     PeerWiring(
@@ -45,6 +53,9 @@ final class PeerWiring implements Peers.Host {
         this.provider = provider;
         this.clock = clock;
         this.fleet = system.ignoreRef();
+        this.settings = live.part(ToProbing::settings);
+        this.queue =
+                new ProbeQueue(settings, executor("quorate.probe-io"), executor("quorate.ping-io"), System::nanoTime);
         this.peers = new Peers(provider.peers(guardian), this, live.part(ToPeers::settings), audit, clock);
     }
 
@@ -53,19 +64,31 @@ final class PeerWiring implements Peers.Host {
     }
 
     /** To be called once, by the guardian. */
-    ActorRef<Fleet.Command> startFleet(
-            ServerGateways gateways, Consumer<Observation> sink, Configuration configuration) {
+    ActorRef<Fleet.Command> startFleet(ServerGateways gateways, Consumer<Observation> sink, LiveConfiguration live) {
         ProbeServices services = new ProbeServices(
                 sink,
-                ToProbing.settings(configuration),
-                executor("quorate.probe-io"),
-                executor("quorate.ping-io"),
+                settings,
+                queue,
                 peers.sharing(),
+                key -> provider.log().state().clusters().lastWith(key).map(ClusterBook.Entry::id),
                 clock);
-        fleet = guardian.spawn(Fleet.create(gateways, services), "fleet");
+        fleet = guardian.spawn(Fleet.create(gateways, services), "fleet", SUPERVISION);
+        live.onChange(() -> fleet.tell(Fleet.SettingsChanged.INSTANCE));
         peers.serve();
         PeriodicTask.each(Peers.TICK, system, "The exchange with other nodes failed", peers::tick);
         return fleet;
+    }
+
+    /** @param routing runs a task behind the observations that wait to be routed */
+    void measureDelay(Executor routing) {
+        Executor calls = executor("quorate.ping-io");
+        LagMeter lag = new LagMeter(done -> calls.execute(() -> routing.execute(done)), System::nanoTime);
+        PeriodicTask.each(ProbeQueue.TICK, system, "Failed to start queued probes", () -> queue.tick(lag.measure()));
+    }
+
+    @Override
+    public boolean isOverloaded() {
+        return queue.isOverloaded();
     }
 
     private Executor executor(String dispatcher) {

@@ -1,8 +1,11 @@
 package io.quorate.app.node;
 
 import akka.actor.typed.ActorRef;
+import akka.actor.typed.Behavior;
 import akka.actor.typed.DispatcherSelector;
+import akka.actor.typed.SupervisorStrategy;
 import akka.actor.typed.javadsl.ActorContext;
+import akka.actor.typed.javadsl.Behaviors;
 import io.quorate.app.log.LogProvider;
 import io.quorate.app.process.NodeIdentity;
 import io.quorate.audit.Audit;
@@ -294,8 +297,7 @@ final class Watch {
         LastKnownTopology lastKnown = new LastKnownTopology(log, gateways::remember, gateways::restore);
         log.onApplied(lastKnown::onApplied);
         lastKnown.onApplied(log.state());
-        ActorRef<Fleet.Command> fleet =
-                wiring.startFleet(gateways, seen -> forward(lastKnown.observe(seen)), configuration);
+        ActorRef<Fleet.Command> fleet = wiring.startFleet(gateways, seen -> forward(lastKnown.observe(seen)), live);
         Environment environment = new Environment(
                 fleet,
                 readModel,
@@ -314,8 +316,10 @@ final class Watch {
                         new InheritedHooks(environment.recovery(), keeper.seat()),
                         isObserveOnly() ? seen -> {} : onlooker(surroundings, fleet),
                         clock),
-                "supervisors");
+                "supervisors",
+                PeerWiring.SUPERVISION);
         supervisors = started;
+        wiring.measureDelay(done -> started.tell(new Supervisors.Echo(done)));
         WriteProbeSchedule.start(
                 live, context.getSystem(), log, readModel, gateways, started, executor("quorate.operation-io"), clock);
         log.onApplied(state -> started.tell(Supervisors.StateApplied.INSTANCE));
@@ -331,11 +335,17 @@ final class Watch {
                 new RejoinWatch(surroundings, key -> readModel.view().member(key), this::operate, awaited);
         WritableReplicaRepair repair = new WritableReplicaRepair(
                 surroundings, key -> readModel.view().clusterOf(key).map(ClusterView::topology), this::operate);
-        return seen -> {
+        // An actor of its own, so that routing observations never waits for these checks.
+        Behavior<Observation> checks = Behaviors.receiveMessage(seen -> {
             returning.look(seen);
             repair.look(seen);
             rejoining.look(seen);
-        };
+            return Behaviors.same();
+        });
+        return context.spawn(
+                Behaviors.supervise(checks).onFailure(SupervisorStrategy.resume()),
+                "returning-servers",
+                PeerWiring.SUPERVISION)::tell;
     }
 
     private CompletionStage<OperationReport> operate(OperationRequest request) {

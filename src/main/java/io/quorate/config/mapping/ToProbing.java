@@ -25,6 +25,13 @@ public final class ToProbing {
                 c.duration(TopologyKeys.PULSE_MILLISECONDS),
                 c.duration(TopologyKeys.PULSE_TIMEOUT_MILLISECONDS),
                 Settings.DEFAULT.probeTimeout(),
-                Settings.DEFAULT.eagerRetries());
+                Settings.DEFAULT.eagerRetries(),
+                new Settings.Limits(
+                        c.get(TopologyKeys.MAX_PINGS_PER_SECOND),
+                        c.get(DiscoveryKeys.DISCOVERY_MAX_CONCURRENCY),
+                        c.get(DiscoveryKeys.DEAD_INSTANCE_DISCOVERY_MAX_CONCURRENCY),
+                        c.get(DiscoveryKeys.DEAD_INSTANCE_POLL_SECONDS_MULTIPLY_FACTOR),
+                        c.duration(DiscoveryKeys.DEAD_INSTANCE_POLL_SECONDS_MAX),
+                        c.get(DiscoveryKeys.DEAD_INSTANCE_DISCOVERY_LOGS_ENABLED)));
     }
 }

@@ -17,7 +17,8 @@ public final class ToSupervision {
                 c.patterns(DiscoveryKeys.DISCOVERY_IGNORE_HOSTNAME_FILTERS),
                 c.patterns(DiscoveryKeys.DISCOVERY_IGNORE_MASTER_HOSTNAME_FILTERS),
                 c.patterns(DiscoveryKeys.DISCOVERY_IGNORE_REPLICA_HOSTNAME_FILTERS),
-                c.patterns(DiscoveryKeys.DISCOVERY_IGNORE_REPLICATION_USERNAME_FILTERS));
+                c.patterns(DiscoveryKeys.DISCOVERY_IGNORE_REPLICATION_USERNAME_FILTERS),
+                c.get(DiscoveryKeys.ENABLE_DISCOVERY_FILTERS_LOGS));
     }
 
     public static Housekeeping housekeeping(Configuration c) {

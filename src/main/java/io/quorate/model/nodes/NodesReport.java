@@ -1,7 +1,13 @@
 package io.quorate.model.nodes;
 
 import io.quorate.model.InstanceKey;
+import io.quorate.model.Member;
+import io.quorate.model.ProbeFailure;
+import io.quorate.model.Topology;
+import java.time.Instant;
 import java.util.ArrayList;
+import java.util.Collections;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -14,6 +20,8 @@ import java.util.Set;
  * @param tallies the leader's current votes
  * @param refuted the votes that were refuted while this process led
  * @param overdue the votes that timed out while this process led
+ * @param isOverloaded whether this node is behind with its probes
+ * @param unreached with shared probing, the servers that the leader failed to reach at its last attempt
  */
 public record NodesReport(
         String self,
@@ -24,11 +32,13 @@ public record NodesReport(
         List<Entry> nodes,
         List<Tally> tallies,
         long refuted,
-        long overdue) {
+        long overdue,
+        boolean isOverloaded,
+        Set<InstanceKey> unreached) {
 
     /** For a node that monitors no servers. */
     public static final NodesReport NONE =
-            new NodesReport("", Optional.empty(), Set.of(), false, 0, List.of(), List.of(), 0, 0);
+            new NodesReport("", Optional.empty(), Set.of(), false, 0, List.of(), List.of(), 0, 0, false, Set.of());
 
     /**
      * One node.
@@ -47,15 +57,42 @@ public record NodesReport(
         votedCodes = Set.copyOf(votedCodes);
         nodes = List.copyOf(nodes);
         tallies = List.copyOf(tallies);
+        unreached = Collections.unmodifiableSet(new HashSet<>(unreached));
+    }
+
+    /** The topology as a recovery would find it: a replica that only other nodes reach is unreachable. */
+    public Topology asReachedByLeader(Topology shown, Instant now) {
+        if (shown.members().stream().noneMatch(this::isReachedOnlyByOthers)) {
+            return shown;
+        }
+        ProbeFailure failure = new ProbeFailure(
+                ProbeFailure.Kind.TIMEOUT, "the leader cannot reach the server, though other nodes can", false);
+        return Topology.of(
+                shown.name(),
+                shown.members().stream()
+                        .map(member -> isReachedOnlyByOthers(member)
+                                ? member.observation().failed(failure, now, now)
+                                : member.observation())
+                        .toList(),
+                key -> shown.member(key).orElseThrow().annotations());
+    }
+
+    private boolean isReachedOnlyByOthers(Member member) {
+        return member.isLastCheckValid() && member.depth() > 0 && unreached.contains(member.key());
     }
 
     public Optional<Tally> tally(InstanceKey server) {
         return tallies.stream().filter(tally -> tally.server().equals(server)).findFirst();
     }
 
-    /** Conditions that reduce the protection by votes. */
+    /** Conditions that delay detection or reduce the protection by votes. */
     public List<String> warnings() {
         List<String> warnings = new ArrayList<>();
+        if (isOverloaded) {
+            warnings.add("Node " + self
+                    + " is overloaded: probes start late, so server data may be stale. The delay does not count as a server failure."
+                    + " Add CPU, or raise InstancePollSeconds or DiscoveryMaxConcurrency.");
+        }
         for (Entry entry : nodes) {
             if (entry.node().isLegacy() && entry.node().isVoter() && !votedCodes.isEmpty()) {
                 warnings.add(

@@ -97,6 +97,11 @@ final class LocalProbes implements ProbeSharing {
         return isShared;
     }
 
+    /** Empty unless probes are shared: otherwise the observations show the same. */
+    Set<InstanceKey> unreached() {
+        return isShared ? failing : Set.of();
+    }
+
     int known() {
         return known.size();
     }

@@ -50,6 +50,11 @@ public final class Peers {
 
         /** Starts a leadership transfer; false if that has to wait. */
         boolean yieldLeadership();
+
+        /** Whether this node is behind with its probes. */
+        default boolean isOverloaded() {
+            return false;
+        }
     }
 
     private final PeerChannel channel;
@@ -60,6 +65,7 @@ public final class Peers {
     private final ResultReader results;
     private final NodeStatuses statuses;
     private final Voting voting;
+    private final LeaderReach reach;
     private final ProbePlanner planner = new ProbePlanner();
     private volatile Set<String> impaired = Set.of();
     private List<String> warnings = List.of();
@@ -73,12 +79,14 @@ public final class Peers {
         this.clock = clock;
         this.probes = new LocalProbes(channel.self(), settings.get().sharesProbes(), clock.instant());
         this.results = new ResultReader(channel, host::offer, clock);
+        this.reach = new LeaderReach(channel, probes);
         this.statuses = new NodeStatuses(channel);
         this.voting = new Voting(channel, settings, host::leadership, () -> impaired, audit, clock);
     }
 
     /** Starts answering other nodes. */
     public void serve() {
+        reach.serve();
         channel.serve(
                 NodeStatuses.TOPIC,
                 request -> CompletableFuture.completedFuture(PeerCodec.encode(status(channel.nodes()))));
@@ -136,6 +144,10 @@ public final class Peers {
         } else {
             leaderStatus().ifPresent(leader -> probes.follow(leader.plan()));
         }
+        host.leadership()
+                .leader()
+                .filter(id -> !id.equals(channel.self()) && shares(id))
+                .ifPresentOrElse(reach::fetch, reach::clear);
         List<String> current = report().warnings();
         current.stream().filter(warning -> !warnings.contains(warning)).forEach(LOG::warn);
         warnings = current;
@@ -191,7 +203,9 @@ public final class Peers {
                 nodes.stream().map(this::entry).toList(),
                 leader.map(NodeStatuses.Status::tallies).orElseGet(() -> voting.tallies(nodes)),
                 voting.refuted(),
-                voting.overdue());
+                voting.overdue(),
+                host.isOverloaded(),
+                reach.unreached(host.leadership().isLeader()));
     }
 
     private NodesReport.Entry entry(PeerNode node) {

@@ -22,6 +22,7 @@ import java.time.Instant;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
@@ -125,6 +126,18 @@ class PeersTest {
         all.pass(30);
         assertThat(poll().verdict()).isEqualTo(Verdict.CONFIRMED);
         assertThat(leader.yields).isZero();
+    }
+
+    @Test
+    void everyNodeKnowsWhatTheLeaderCannotReach() {
+        leader.peers.sharing().pinged(DB1, false);
+        all.pass(2);
+        assertThat(all.nodes).allMatch(node -> node.peers.report().unreached().equals(Set.of(DB1)));
+
+        leader.peers.sharing().pinged(DB1, true);
+        second.peers.sharing().pinged(DB1, false);
+        all.pass(2);
+        assertThat(all.nodes).allMatch(node -> node.peers.report().unreached().isEmpty());
     }
 
     private List<FakeNode> owners() {

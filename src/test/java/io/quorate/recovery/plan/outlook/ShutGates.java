@@ -103,7 +103,17 @@ final class ShutGates {
         Tally tally = new Tally(Topologies.key("db1"), Topologies.NOW, votes, false);
         Outlooks.Scene dead = drawn(DEAD).scene();
         NodesReport nodes = new NodesReport(
-                "node1", dead.leader(), Set.of("DeadMaster"), false, 3, List.of(), List.of(tally), 0, 0);
+                "node1",
+                dead.leader(),
+                Set.of("DeadMaster"),
+                false,
+                3,
+                List.of(),
+                List.of(tally),
+                0,
+                0,
+                false,
+                Set.of());
         return new Outlooks(
                 rules(Optional.empty()),
                 new Outlooks.Scene(

@@ -1,0 +1,34 @@
+package io.quorate.probing;
+
+import java.time.Duration;
+import java.util.concurrent.Executor;
+import java.util.function.LongSupplier;
+
+/** Measures how long work waits inside this node, by sending one marker at a time along the path of a probe. Thread-safe. */
+public final class LagMeter {
+    private final Executor path;
+    private final LongSupplier nanoTime;
+    private long sentAt;
+    private long lastNanos;
+    private boolean isUnderWay;
+
+    public LagMeter(Executor path, LongSupplier nanoTime) {
+        this.path = path;
+        this.nanoTime = nanoTime;
+    }
+
+    /** The last marker's travel time, or the current one's so far if that is longer. */
+    public synchronized Duration measure() {
+        if (!isUnderWay) {
+            isUnderWay = true;
+            sentAt = nanoTime.getAsLong();
+            path.execute(this::arrived);
+        }
+        return Duration.ofNanos(Math.max(lastNanos, nanoTime.getAsLong() - sentAt));
+    }
+
+    private synchronized void arrived() {
+        lastNanos = nanoTime.getAsLong() - sentAt;
+        isUnderWay = false;
+    }
+}

@@ -1,0 +1,31 @@
+package io.quorate.probing;
+
+/** The kinds of call to a server, most urgent first. Each has its own share of threads in the {@link ProbeQueue}. */
+enum Priority {
+    /** Fenced servers, votes and operators' requests. Never queued. */
+    IMMEDIATE,
+    /** A source that closed or refused a connection, and probes that an analysis or a recovery asked for. */
+    REQUESTED,
+    /** Pings and regular probes of healthy sources. */
+    SOURCE,
+    /** Further attempts to reach a source that has timed out. */
+    SILENT_SOURCE,
+    /** Requested probes of such a source's replicas, which may well be silent too. */
+    EVIDENCE,
+    /** Regular probes of replicas, and first probes. */
+    ROUTINE,
+    /** Requested probes of replicas that have timed out, and probes that had to give up their thread. */
+    RETRY,
+    /** Regular probes of unreachable servers. */
+    DEAD;
+
+    /** Whether fewer such calls start while the node is short of CPU time. */
+    boolean isPaced() {
+        return compareTo(SILENT_SOURCE) >= 0;
+    }
+
+    /** Whether a replica's hung probe gives up its thread to calls that wait. */
+    boolean yieldsThread() {
+        return this == REQUESTED || this == EVIDENCE || this == ROUTINE;
+    }
+}

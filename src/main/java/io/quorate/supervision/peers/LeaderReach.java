@@ -1,0 +1,47 @@
+package io.quorate.supervision.peers;
+
+import io.quorate.log.peer.PeerChannel;
+import io.quorate.model.InstanceKey;
+import java.time.Duration;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+
+/** The servers that the leader cannot reach. With shared probing they look healthy, but no recovery could use them. Thread-safe. */
+final class LeaderReach {
+    private static final String TOPIC = "unreached";
+    private static final Duration TIMEOUT = Duration.ofSeconds(1);
+    private static final int MOST = 2_000;
+
+    private final PeerChannel channel;
+    private final LocalProbes probes;
+    private volatile Set<InstanceKey> reported = Set.of();
+
+    LeaderReach(PeerChannel channel, LocalProbes probes) {
+        this.channel = channel;
+        this.probes = probes;
+    }
+
+    void serve() {
+        channel.serve(
+                TOPIC,
+                request -> CompletableFuture.completedFuture(
+                        PeerCodec.encode(probes.unreached().stream().limit(MOST).toList())));
+    }
+
+    /** A leader of an older version does not answer, which counts as reaching all servers. */
+    void fetch(String leader) {
+        channel.ask(leader, TOPIC, new byte[0], TIMEOUT)
+                .thenApply(reply -> new HashSet<>(List.of(PeerCodec.decode(reply, InstanceKey[].class))))
+                .whenComplete((servers, failure) -> reported = failure == null ? servers : Set.of());
+    }
+
+    void clear() {
+        reported = Set.of();
+    }
+
+    Set<InstanceKey> unreached(boolean isLeader) {
+        return isLeader ? probes.unreached() : reported;
+    }
+}

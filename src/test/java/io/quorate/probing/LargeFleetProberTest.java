@@ -1,0 +1,129 @@
+package io.quorate.probing;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import akka.actor.testkit.typed.javadsl.ActorTestKit;
+import akka.actor.testkit.typed.javadsl.ManualTime;
+import akka.actor.typed.ActorRef;
+import akka.actor.typed.DispatcherSelector;
+import io.quorate.model.InstanceKey;
+import io.quorate.model.Observation;
+import io.quorate.model.ProbeFailure;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.Deque;
+import java.util.Optional;
+import java.util.concurrent.ConcurrentLinkedDeque;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** One prober among many. Its calls to the server run when the test says so. */
+class LargeFleetProberTest {
+    private final ActorTestKit kit =
+            ActorTestKit.create(ManualTime.config().withFallback(ActorTestKit.applicationTestConfig()));
+    private final ScriptedGateway server = new ScriptedGateway(new InstanceKey("db1", 3306));
+    private final Deque<Observation> shown = new ConcurrentLinkedDeque<>();
+    private final Deque<Runnable> calls = new ConcurrentLinkedDeque<>();
+    private volatile Instant now = Instant.EPOCH;
+    private volatile Settings settings = Settings.DEFAULT;
+    private final ProbeQueue queue = new ProbeQueue(() -> settings, calls::add, calls::add, () -> 0);
+
+    @AfterEach
+    void stop() {
+        kit.shutdownTestKit();
+    }
+
+    private ActorRef<Prober.Command> start(Duration delay) {
+        Sources sources = new Sources();
+        IntStream.range(0, 2500).forEach(port -> sources.set(new InstanceKey("other", port), true));
+        ProbeServices services = new ProbeServices(
+                shown::add, () -> settings, queue, ProbeSharing.NONE, key -> Optional.empty(), () -> now);
+        return kit.spawn(
+                Prober.create(server, services, sources, delay),
+                DispatcherSelector.fromConfig("akka.test.calling-thread-dispatcher"));
+    }
+
+    private void runCalls() {
+        while (!calls.isEmpty()) {
+            calls.remove().run();
+        }
+    }
+
+    private void pass(int millis) {
+        now = now.plusMillis(millis);
+        ManualTime.get(kit.system()).timePasses(Duration.ofMillis(millis));
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void waitingInTheNodeIsNotBlamedOnTheServer(boolean isSource) {
+        start(Duration.ZERO).tell(new Prober.SetPulsed(isSource));
+        pass(9000);
+        assertThat(shown).isEmpty();
+        server.fail(ProbeFailure.Kind.TIMEOUT);
+        runCalls();
+        assertThat(server.closes).hasValue(0);
+        assertThat(shown.getLast().failingSince()).contains(now);
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void aClosedConnectionIsCheckedByAPing(boolean isDead) {
+        start(Duration.ZERO).tell(new Prober.SetPulsed(true));
+        runCalls();
+        pass(500);
+        assertThat(calls).isEmpty();
+        if (isDead) {
+            server.fail(ProbeFailure.Kind.REFUSED);
+        }
+        server.disconnect.run();
+        pass(30);
+        runCalls();
+        assertThat(server.pings).hasValue(1);
+        assertThat(shown.getLast().failure().isPresent()).isEqualTo(isDead);
+        pass(100);
+        assertThat(calls).as("a failing source is outside the budget").hasSize(isDead ? 1 : 0);
+    }
+
+    @Test
+    void aFencedServerIsNeitherDelayedNorBudgeted() {
+        ActorRef<Prober.Command> prober = start(Duration.ofSeconds(4));
+        assertThat(calls).isEmpty();
+        prober.tell(new Prober.SetAwaited(true));
+        runCalls();
+        assertThat(server.probes).hasValue(1);
+        pass(100);
+        runCalls();
+        assertThat(server.pings).hasValue(1);
+    }
+
+    @Test
+    void aProbeThatGivesUpItsThreadIsRepeatedAndIsNoFailure() {
+        start(Duration.ZERO);
+        IntStream.range(0, 300).forEach(i -> queue.submit(Priority.ROUTINE, () -> {}));
+        server.silence = Optional.of(Duration.ofSeconds(1));
+        pass(1000);
+        server.fail(ProbeFailure.Kind.TIMEOUT);
+        calls.remove().run();
+        server.answer();
+        runCalls();
+        assertThat(server.closes).hasValue(1);
+        assertThat(shown).allMatch(seen -> seen.failure().isEmpty());
+        assertThat(shown.getLast().isLastCheckValid()).isTrue();
+    }
+
+    @Test
+    void aShorterPollIntervalAppliesAtOnce() {
+        ActorRef<Prober.Command> prober = start(Duration.ZERO);
+        runCalls();
+        settings = new Settings(
+                Duration.ofSeconds(1), settings.pulsePeriod(), settings.pulseTimeout(), settings.probeTimeout(), 300);
+        prober.tell(Prober.Reschedule.INSTANCE);
+        pass(1000);
+        runCalls();
+        assertThat(server.probes).hasValue(2);
+    }
+}
