@@ -1,11 +1,11 @@
 package io.quorate.readiness;
 
-import io.quorate.model.nodes.NodesReport;
 import static io.quorate.readmodel.SampleServers.key;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.analysis.AnalysisSettings;
 import io.quorate.model.Topologies;
+import io.quorate.model.nodes.NodesReport;
 import io.quorate.readmodel.FakeLog;
 import io.quorate.readmodel.LiveReadModel;
 import io.quorate.readmodel.SampleServers;

@@ -1,0 +1,52 @@
+package io.quorate.app;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.quorate.bench.fleet.SimulatedFleet;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.Map;
+import java.util.concurrent.Callable;
+import org.awaitility.Awaitility;
+import org.junit.jupiter.api.Test;
+
+/** A node with the real driver, against simulated servers. */
+class LargeFleetIT {
+    private static final int CLUSTERS = 30;
+    private static final int SERVERS = CLUSTERS * SimulatedFleet.CLUSTER_SIZE;
+
+    @Test
+    void failsOverManyClustersAfterARestartWhileOthersAreSilent() throws IOException {
+        try (SimulatedFleet fleet = new SimulatedFleet(CLUSTERS);
+                LocalNode node =
+                        LocalNode.watching(fleet.primaries(cluster -> true), Map.of("MaxPingsPerSecond", 10))) {
+            await(() -> reachable(node) == SERVERS
+                    && node.readModel().state().clusters().byName().size() == CLUSTERS);
+            node.restart();
+            await(() -> reachable(node) == SERVERS);
+
+            fleet.silence(fleet.servers(cluster -> cluster % 3 == 0));
+            fleet.kill(fleet.primaries(cluster -> cluster % 3 == 1));
+
+            await(() -> fleet.repointed() == 20
+                    && node.readModel().state().recoveries().running().isEmpty());
+            assertThat(fleet.promoted()).isEqualTo(10);
+            assertThat(fleet.writable()).isEqualTo(20);
+            assertThat(node.readModel().state().recoveries().recoveries())
+                    .filteredOn(recovery -> recovery.successor().isPresent())
+                    .extracting(recovery -> recovery.failure().key())
+                    .containsExactlyInAnyOrderElementsOf(fleet.primaries(cluster -> cluster % 3 == 1));
+        }
+    }
+
+    private static long reachable(LocalNode node) {
+        return node.readModel().view().clusters().stream()
+                .flatMap(cluster -> cluster.topology().members().stream())
+                .filter(member -> member.isLastCheckValid())
+                .count();
+    }
+
+    private static void await(Callable<Boolean> condition) {
+        Awaitility.await().atMost(Duration.ofSeconds(90)).until(condition);
+    }
+}

@@ -1,0 +1,138 @@
+package io.quorate.bench.fleet;
+
+import io.quorate.model.InstanceKey;
+import io.quorate.sandbox.FreePort;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.LongSummaryStatistics;
+import java.util.function.IntPredicate;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+
+/** Starts and controls {@link Simulator} processes. For one thread. */
+public final class SimulatedFleet implements AutoCloseable {
+    public static final int CLUSTER_SIZE = Simulator.CLUSTER_SIZE;
+
+    /** A server takes a file descriptor, and one more for each connection. */
+    private static final int CLUSTERS_PER_PROCESS = 850;
+
+    private final int port = FreePort.take();
+    private final int clusters;
+    private final List<Process> processes = new ArrayList<>();
+
+    public SimulatedFleet(int clusters) throws IOException {
+        this.clusters = clusters;
+        for (int first = 0; first < clusters; first += CLUSTERS_PER_PROCESS) {
+            processes.add(new ProcessBuilder(
+                            Path.of(System.getProperty("java.home"), "bin", "java")
+                                    .toString(),
+                            "-XX:+UseSerialGC",
+                            "-XX:TieredStopAtLevel=1",
+                            "-Xmx128m",
+                            "-cp",
+                            System.getProperty("java.class.path"),
+                            Simulator.class.getName(),
+                            Integer.toString(port),
+                            Integer.toString(first),
+                            Integer.toString(Math.min(CLUSTERS_PER_PROCESS, clusters - first)))
+                    .redirectError(ProcessBuilder.Redirect.INHERIT)
+                    .start());
+        }
+        resetCounters();
+    }
+
+    /** The servers of the chosen clusters, each primary before its replicas. */
+    public List<InstanceKey> servers(IntPredicate cluster) {
+        return keys(id -> cluster.test(id / CLUSTER_SIZE));
+    }
+
+    /** The original primaries of the chosen clusters. */
+    public List<InstanceKey> primaries(IntPredicate cluster) {
+        return keys(id -> id % CLUSTER_SIZE == 0 && cluster.test(id / CLUSTER_SIZE));
+    }
+
+    private List<InstanceKey> keys(IntPredicate ids) {
+        return IntStream.range(0, clusters * CLUSTER_SIZE)
+                .filter(ids)
+                .mapToObj(id -> Simulator.key(id, port))
+                .toList();
+    }
+
+    public void silence(List<InstanceKey> servers) {
+        ask(servers.stream().map(InstanceKey::host).collect(Collectors.joining(" ", "SILENT ", "")));
+    }
+
+    public void kill(List<InstanceKey> servers) {
+        ask(servers.stream().map(InstanceKey::host).collect(Collectors.joining(" ", "DEAD ", "")));
+    }
+
+    public void resetCounters() {
+        ask("reset");
+    }
+
+    /** The live servers that were probed since the reset. */
+    public long probed() {
+        return ask("probed").getSum();
+    }
+
+    public long probes() {
+        return ask("probes").getSum();
+    }
+
+    public long pings() {
+        return ask("pings").getSum();
+    }
+
+    /** The longest time that a live server went without a probe since the reset. */
+    public Duration longestGap() {
+        return Duration.ofNanos(ask("gap").getMax());
+    }
+
+    /** The former replicas that are writable. */
+    public long promoted() {
+        return ask("promoted").getSum();
+    }
+
+    /** The replicas that replicate from a promoted server. */
+    public long repointed() {
+        return ask("repointed").getSum();
+    }
+
+    public long writable() {
+        return ask("writable").getSum();
+    }
+
+    public Duration cpu() {
+        return processes.stream()
+                .map(process -> process.info().totalCpuDuration().orElseThrow())
+                .reduce(Duration.ZERO, Duration::plus);
+    }
+
+    private LongSummaryStatistics ask(String command) {
+        LongSummaryStatistics answers = new LongSummaryStatistics();
+        try {
+            for (Process process : processes) {
+                process.outputWriter().append(command).append('\n').flush();
+            }
+            for (Process process : processes) {
+                String answer = process.inputReader().readLine();
+                if (answer == null) {
+                    throw new IOException("The simulator has exited; see its error above, and check ulimit -n");
+                }
+                answers.accept(Long.parseLong(answer));
+            }
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+        return answers;
+    }
+
+    @Override
+    public void close() {
+        processes.forEach(Process::destroyForcibly);
+    }
+}

@@ -1,0 +1,207 @@
+package io.quorate.bench.fleet;
+
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.function.Function;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+
+/** The statements of a login, a probe and a GTID failover. Any other is answered with a syntax error and printed. */
+final class SimulatedSql {
+    /** All of them, since the driver's work grows with their number. */
+    private static final List<String> REPLICA_STATUS = List.of("""
+Replica_IO_State Source_Host Source_User Source_Port Connect_Retry Source_Log_File Read_Source_Log_Pos
+Relay_Log_File Relay_Log_Pos Relay_Source_Log_File Replica_IO_Running Replica_SQL_Running Replicate_Do_DB
+Replicate_Ignore_DB Replicate_Do_Table Replicate_Ignore_Table Replicate_Wild_Do_Table
+Replicate_Wild_Ignore_Table Last_Errno Last_Error Skip_Counter Exec_Source_Log_Pos Relay_Log_Space
+Until_Condition Until_Log_File Until_Log_Pos Source_SSL_Allowed Source_SSL_CA_File Source_SSL_CA_Path
+Source_SSL_Cert Source_SSL_Cipher Source_SSL_Key Seconds_Behind_Source Source_SSL_Verify_Server_Cert
+Last_IO_Errno Last_IO_Error Last_SQL_Errno Last_SQL_Error Replicate_Ignore_Server_Ids Source_Server_Id
+Source_UUID Source_Info_File SQL_Delay SQL_Remaining_Delay Replica_SQL_Running_State Source_Retry_Count
+Source_Bind Last_IO_Error_Timestamp Last_SQL_Error_Timestamp Source_SSL_Crl Source_SSL_Crlpath
+Retrieved_Gtid_Set Executed_Gtid_Set Auto_Position Replicate_Rewrite_DB Channel_Name Source_TLS_Version
+Source_public_key_path Get_Source_public_key Network_Namespace
+""".split("\\s+"));
+
+    private static final List<String> NAME_AND_VALUE = List.of("Variable_name", "Value");
+
+    private interface Statement {
+        void run(SimulatedServer server);
+    }
+
+    private final Packets out;
+    private final Map<String, List<Statement>> parsed = new HashMap<>();
+
+    SimulatedSql(Packets out) {
+        this.out = out;
+    }
+
+    void execute(SimulatedServer server, String batch) {
+        try {
+            List<Statement> statements = parsed.computeIfAbsent(
+                    batch,
+                    text -> Stream.of(text.split("\n;\n")).map(this::parse).toList());
+            for (int i = 0; i < statements.size(); i++) {
+                out.more(i < statements.size() - 1);
+                statements.get(i).run(server);
+            }
+        } catch (IllegalArgumentException e) {
+            System.err.println(e.getMessage());
+            out.error(1064, String.valueOf(e.getMessage()));
+        }
+    }
+
+    private Statement parse(String text) {
+        String sql = text.replaceFirst("^/\\*.*?\\*/", "").strip();
+        if (sql.startsWith("SHOW")) {
+            return show(sql);
+        }
+        if (sql.startsWith("SELECT")) {
+            return select(sql);
+        }
+        Statement change = change(sql);
+        return server -> {
+            change.run(server);
+            out.ok();
+        };
+    }
+
+    private Statement show(String sql) {
+        if (sql.contains(" VARIABLES ")) {
+            List<String> names = matches("'(\\w+)'", sql);
+            return server -> out.table(
+                    NAME_AND_VALUE,
+                    names.stream()
+                            .filter(server.variables::containsKey)
+                            .map(name -> List.of(name, server.variable(name)))
+                            .toList());
+        }
+        return switch (sql) {
+            case "SHOW REPLICA STATUS" ->
+                server -> out.table(
+                        REPLICA_STATUS,
+                        server.source == null
+                                ? List.of()
+                                : List.of(REPLICA_STATUS.stream()
+                                        .map(server::status)
+                                        .toList()));
+            case "SHOW MASTER STATUS" ->
+                server -> {
+                    server.probed(System.nanoTime());
+                    out.table(
+                            List.of("File", "Position", "Binlog_Do_DB", "Binlog_Ignore_DB", "Executed_Gtid_Set"),
+                            List.of(List.of(
+                                    SimulatedServer.BINLOG,
+                                    server.position(),
+                                    "",
+                                    "",
+                                    server.variable("gtid_executed"))));
+                };
+            case "SHOW REPLICAS" ->
+                replicas(
+                        List.of("Server_Id", "Host", "Port"),
+                        replica -> List.of(
+                                replica.variable("server_id"),
+                                replica.key.host(),
+                                Integer.toString(replica.key.port())));
+            case "SHOW GRANTS" ->
+                row(
+                        List.of("Grants"),
+                        "GRANT SELECT, RELOAD, PROCESS, SUPER, REPLICATION SLAVE, REPLICATION CLIENT, EVENT, SYSTEM_USER ON *.* TO `quorate`@`%`");
+            case "SHOW GLOBAL STATUS LIKE 'Uptime'" -> row(NAME_AND_VALUE, "Uptime", "86400");
+            case "SHOW GLOBAL STATUS LIKE 'Connection_errors_max_connections'" ->
+                row(NAME_AND_VALUE, "Connection_errors_max_connections", "0");
+            default -> throw unsupported(sql);
+        };
+    }
+
+    private Statement select(String sql) {
+        if (sql.matches("SELECT\\s+@@.*")) {
+            List<String> names = matches("@@(?:\\w+\\.)?(\\w+)", sql);
+            return server -> out.table(
+                    names, List.of(names.stream().map(server::variable).toList()));
+        }
+        if (sql.contains("LIKE 'Binlog Dump")) {
+            return replicas(List.of("host"), replica -> List.of(replica.key.host() + ":40000"));
+        }
+        if (sql.startsWith("SELECT COUNT(*)")) {
+            return row(List.of("available", "able"), "1", "1");
+        }
+        if (sql.startsWith("SELECT user_name")) {
+            return row(List.of("user_name", "user_password"), "repl", "repl");
+        }
+        if (sql.startsWith("SELECT WAIT_FOR_EXECUTED") || sql.startsWith("SELECT SLEEP")) {
+            return row(List.of("result"), "0");
+        }
+        if (sql.contains("_schema.")) {
+            // No locks, events or other sessions.
+            return server -> out.table(List.of("id"), List.of());
+        }
+        throw unsupported(sql);
+    }
+
+    private static Statement change(String sql) {
+        if (sql.startsWith("STOP REPLICA") || sql.startsWith("START REPLICA")) {
+            return server -> switchThreads(server, sql);
+        }
+        if (sql.startsWith("RESET REPLICA ALL")) {
+            return server -> server.source = null;
+        }
+        if (sql.startsWith("CHANGE REPLICATION SOURCE")) {
+            List<String> hosts = matches("SOURCE_HOST = '([^']+)'", sql);
+            return server -> server.cluster.stream()
+                    .filter(other -> hosts.contains(other.key.host()))
+                    .forEach(other -> server.source = other);
+        }
+        if (sql.matches("SET GLOBAL \\w*read_only = [01]")) {
+            String[] words = sql.split(" ");
+            return server -> {
+                server.variables.put(words[2], words[4]);
+                if (words[4].equals("1")) {
+                    server.variables.put("read_only", "1");
+                }
+            };
+        }
+        if (sql.startsWith("SET ") || sql.startsWith("DO ")) {
+            return server -> {};
+        }
+        throw unsupported(sql);
+    }
+
+    private static void switchThreads(SimulatedServer server, String sql) {
+        boolean starts = sql.startsWith("START");
+        if (!sql.contains("IO_THREAD")) {
+            server.isSqlStarted = starts;
+        }
+        if (!sql.contains("SQL_THREAD")) {
+            server.isIoStarted = starts;
+            server.hasFailedToConnect = server.source != null && server.source.health != SimulatedServer.Health.UP;
+        }
+    }
+
+    private Statement replicas(List<String> columns, Function<SimulatedServer, List<String>> row) {
+        return server -> out.table(
+                columns,
+                server.cluster.stream()
+                        .filter(other -> other.replicatesFrom(server))
+                        .map(row)
+                        .toList());
+    }
+
+    private Statement row(List<String> columns, String... values) {
+        return server -> out.table(columns, List.of(List.of(values)));
+    }
+
+    private static List<String> matches(String regex, String sql) {
+        return Pattern.compile(regex)
+                .matcher(sql)
+                .results()
+                .map(match -> match.group(1))
+                .toList();
+    }
+
+    private static IllegalArgumentException unsupported(String sql) {
+        return new IllegalArgumentException("Not simulated: " + sql);
+    }
+}

@@ -1,0 +1,220 @@
+package io.quorate.bench.fleet;
+
+import io.quorate.model.InstanceKey;
+import java.io.BufferedReader;
+import java.io.IOException;
+import java.io.InputStreamReader;
+import java.io.UncheckedIOException;
+import java.net.InetSocketAddress;
+import java.net.StandardSocketOptions;
+import java.nio.ByteBuffer;
+import java.nio.ByteOrder;
+import java.nio.channels.SelectionKey;
+import java.nio.channels.Selector;
+import java.nio.channels.ServerSocketChannel;
+import java.nio.channels.SocketChannel;
+import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Queue;
+import java.util.Set;
+import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.stream.Stream;
+
+/**
+ * Serves clusters of a primary and three replicas on one thread. Each line of standard input is a command, answered with a
+ * number on standard output. Ends with its input.
+ *
+ * <p>Arguments: port, number of the first cluster, number of clusters.
+ */
+public final class Simulator {
+    static final int CLUSTER_SIZE = 4;
+    private static final int COM_QUIT = 1;
+    private static final int COM_QUERY = 3;
+
+    private final Selector selector = Selector.open();
+    private final List<SimulatedServer> servers = new ArrayList<>();
+    private final Queue<String> commands = new ConcurrentLinkedQueue<>();
+    private final ByteBuffer input = ByteBuffer.allocate(1 << 16).order(ByteOrder.LITTLE_ENDIAN);
+    private final Packets out = new Packets();
+    private final SimulatedSql sql = new SimulatedSql(out);
+    private final Map<SelectionKey, byte[]> incomplete = new HashMap<>();
+    private int connections;
+    private long pings;
+
+    private Simulator(int port, int first, int clusters) throws IOException {
+        for (int number = first; number < first + clusters; number++) {
+            List<SimulatedServer> cluster = new ArrayList<>();
+            for (int id = number * CLUSTER_SIZE; cluster.size() < CLUSTER_SIZE; id++) {
+                SimulatedServer server = new SimulatedServer(key(id, port), 100_000 + id, cluster);
+                servers.add(server);
+                ServerSocketChannel.open()
+                        .bind(new InetSocketAddress(server.key.host(), port))
+                        .configureBlocking(false)
+                        .register(selector, SelectionKey.OP_ACCEPT, server);
+            }
+        }
+    }
+
+    static InstanceKey key(int id, int port) {
+        return new InstanceKey("127." + (10 + id / 40_000) + "." + id / 200 % 200 + "." + (1 + id % 200), port);
+    }
+
+    public static void main(String[] args) throws IOException {
+        Simulator simulator =
+                new Simulator(Integer.parseInt(args[0]), Integer.parseInt(args[1]), Integer.parseInt(args[2]));
+        Thread reader = new Thread(() -> {
+            new BufferedReader(new InputStreamReader(System.in, StandardCharsets.UTF_8))
+                    .lines()
+                    .forEach(line -> {
+                        simulator.commands.add(line);
+                        simulator.selector.wakeup();
+                    });
+            Runtime.getRuntime().halt(0);
+        });
+        reader.setDaemon(true);
+        reader.start();
+        simulator.run();
+    }
+
+    private void run() throws IOException {
+        long second = 0;
+        while (selector.isOpen()) {
+            selector.select(this::serve, 1000);
+            while (!commands.isEmpty()) {
+                System.out.println(obey(commands.remove().split(" ")));
+            }
+            if (second != System.currentTimeMillis() / 1000) {
+                second = System.currentTimeMillis() / 1000;
+                servers.forEach(SimulatedServer::advance);
+            }
+        }
+    }
+
+    private long obey(String[] words) {
+        long now = System.nanoTime();
+        Stream<SimulatedServer> up = servers.stream().filter(server -> server.health == SimulatedServer.Health.UP);
+        return switch (words[0]) {
+            case "reset" -> {
+                up.forEach(server -> {
+                    server.probes = 0;
+                    server.longestGap = 0;
+                    server.probedAt = now;
+                });
+                pings = 0;
+                yield 0;
+            }
+            case "probed" -> up.filter(server -> server.probes > 0).count();
+            case "probes" -> up.mapToLong(server -> server.probes).sum();
+            case "pings" -> pings;
+            case "gap" ->
+                up.mapToLong(server -> Math.max(server.longestGap, now - server.probedAt))
+                        .max()
+                        .orElse(0);
+            case "promoted" -> up.filter(Simulator::isPromoted).count();
+            case "repointed" ->
+                up.filter(server -> server.source != null
+                                && isPromoted(server.source)
+                                && server.replicatesFrom(server.source))
+                        .count();
+            case "writable" -> up.filter(SimulatedServer::isWritable).count();
+            default -> fail(SimulatedServer.Health.valueOf(words[0]), new HashSet<>(List.of(words)));
+        };
+    }
+
+    private static boolean isPromoted(SimulatedServer server) {
+        return server.isWritable() && server.cluster.indexOf(server) > 0;
+    }
+
+    /** As with SIGSTOP, the kernel still accepts connections to a silent server. */
+    private long fail(SimulatedServer.Health health, Set<String> hosts) {
+        for (SelectionKey key : selector.keys()) {
+            SimulatedServer server = (SimulatedServer) key.attachment();
+            if (key.isValid() && hosts.contains(server.key.host())) {
+                server.health = health;
+                if (health == SimulatedServer.Health.DEAD) {
+                    close(key);
+                } else {
+                    key.interestOps(0);
+                }
+            }
+        }
+        return 0;
+    }
+
+    private void serve(SelectionKey key) {
+        try {
+            if (key.channel() instanceof ServerSocketChannel listener) {
+                accept(listener, key.attachment());
+            } else {
+                read(key);
+            }
+        } catch (IOException disconnected) {
+            if (key.channel() instanceof SocketChannel) {
+                close(key);
+            }
+        }
+    }
+
+    private void accept(ServerSocketChannel listener, Object server) throws IOException {
+        SocketChannel client = listener.accept();
+        if (client != null) {
+            client.setOption(StandardSocketOptions.TCP_NODELAY, true)
+                    .configureBlocking(false)
+                    .register(selector, SelectionKey.OP_READ, server);
+            out.reset(0);
+            out.greeting(++connections);
+            send(client);
+        }
+    }
+
+    /** A client sends one packet and waits for the reply. */
+    private void read(SelectionKey key) throws IOException {
+        SocketChannel client = (SocketChannel) key.channel();
+        input.clear();
+        Optional.ofNullable(incomplete.remove(key)).ifPresent(input::put);
+        if (client.read(input) < 0) {
+            close(key);
+            return;
+        }
+        int length = input.getInt(0) & 0xFFFFFF;
+        if (input.position() < 4 + length) {
+            incomplete.put(key, Arrays.copyOf(input.array(), input.position()));
+            return;
+        }
+        out.reset(input.get(3) + 1);
+        boolean isLogin = input.get(3) > 0;
+        if (isLogin) {
+            out.ok();
+        } else if (input.get(4) == COM_QUERY) {
+            sql.execute(
+                    (SimulatedServer) key.attachment(),
+                    new String(input.array(), 5, length - 1, StandardCharsets.UTF_8));
+        } else if (input.get(4) != COM_QUIT) {
+            pings++;
+            out.ok();
+        }
+        send(client);
+    }
+
+    /** A reply is far smaller than the socket's buffer. */
+    private void send(SocketChannel client) throws IOException {
+        ByteBuffer reply = out.bytes();
+        while (reply.hasRemaining()) {
+            client.write(reply);
+        }
+    }
+
+    private static void close(SelectionKey key) {
+        try {
+            key.channel().close();
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+    }
+}
