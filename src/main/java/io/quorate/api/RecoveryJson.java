@@ -40,7 +40,7 @@ public final class RecoveryJson {
         json.writeStringField("UID", recovery.uid());
         json.writeFieldName("AnalysisEntry");
         writeFailure(json, recovery.failure(), "");
-        KeyJson.field(json, "SuccessorKey", recovery.successor().orElse(NOBODY));
+        KeyJson.field(json, "SuccessorKey", recovery.reportedSuccessor().orElse(NOBODY));
         json.writeStringField(
                 "SuccessorAlias",
                 result.map(RecoveryRecord.Result::successorAlias).orElse(""));

@@ -30,7 +30,7 @@ public final class RecoveryProgressJson {
         FleetJson.optional(json, "endedAt", recovery.ended().map(Timestamps::rfc3339));
         writeDuration(json, recovery);
         FleetJson.flag(json, "isSuccessful", result.map(RecoveryRecord.Result::isSuccessful));
-        FleetJson.optional(json, "successor", recovery.successor().map(InstanceKey::toString));
+        FleetJson.optional(json, "successor", recovery.reportedSuccessor().map(InstanceKey::toString));
         Json.writeStrings(
                 json,
                 "lostReplicas",

@@ -4,6 +4,7 @@ import io.quorate.app.command.AccessTokenCommand;
 import io.quorate.app.command.BackupCommand;
 import io.quorate.app.command.CheckConfigCommand;
 import io.quorate.app.command.HooksCommand;
+import io.quorate.app.command.ImportCommand;
 import io.quorate.app.command.KvCommand;
 import io.quorate.app.command.LegacyArguments;
 import io.quorate.app.command.LocalCommand;
@@ -33,6 +34,7 @@ import picocli.CommandLine.Command;
             RaftCommand.class,
             AccessTokenCommand.class,
             CheckConfigCommand.class,
+            ImportCommand.class,
             HooksCommand.class,
             WarmUpCommand.class,
             CommandLine.HelpCommand.class

@@ -115,7 +115,7 @@ record ClusterBean(String alias, Ports ports, Supplier<Thresholds> thresholds, J
                 recovery.failure().key().toString(),
                 recovery.startedAt().toString(),
                 state(recovery),
-                recovery.successor().map(Object::toString).orElse(null),
+                recovery.reportedSuccessor().map(Object::toString).orElse(null),
                 recovery.acknowledgement().isPresent());
     }
 

@@ -51,6 +51,9 @@ public record RecoveryRecord(
         }
     }
 
+    /** The epoch of a recovery that another program ran. No leader has this epoch. */
+    public static final long IMPORTED_EPOCH = -1;
+
     /**
      * How long a recovery that changed no server blocks others after its end: vetoed by a hook, refused, or given up since
      * the primary came back. Long enough that hooks are not run without a break, short enough that a change of mind or
@@ -172,6 +175,20 @@ public record RecoveryRecord(
     /** Whether it may stand in the way of others: until its end, however long that takes, and then while it is active. */
     public boolean isInTheWayAt(Instant now) {
         return isRunning() || isActiveAt(now);
+    }
+
+    public boolean isImported() {
+        return epoch == IMPORTED_EPOCH;
+    }
+
+    /**
+     * The successor for display. An imported failover stores its successor only as the first participant, because a stored
+     * successor would fence the failed server.
+     */
+    public Optional<InstanceKey> reportedSuccessor() {
+        return successor()
+                .or(() -> result.filter(r -> isImported() && r.isSuccessful())
+                        .flatMap(r -> r.participants().stream().findFirst()));
     }
 
     public Optional<InstanceKey> successor() {

@@ -37,16 +37,19 @@ final class HistoryEvents {
         long newFrom = before.nextId();
         newest(now.detections(), d -> d.id() >= newFrom)
                 .forEach(d -> listener.accept(new FleetEvent.FailureDetected(d)));
-        newest(now.recoveries(), r -> r.id() >= newFrom)
+        newest(now.recoveries(), r -> r.id() >= newFrom).stream()
+                .filter(r -> !r.isImported())
                 .forEach(r -> listener.accept(new FleetEvent.RecoveryStarted(r)));
         newest(now.steps(), step -> step.id() >= newFrom)
                 .forEach(step -> now.recovery(step.recoveryUid())
+                        .filter(r -> !r.isImported())
                         .ifPresent(recovery -> listener.accept(new FleetEvent.RecoveryAdvanced(recovery, step))));
         if (Identity.same(before.recoveries(), now.recoveries())) {
             return;
         }
         now.recoveries().stream()
                 .filter(r -> !r.isRunning() && wasRunning(before, r))
+                .filter(r -> !r.isImported())
                 .forEach(r -> listener.accept(new FleetEvent.RecoveryEnded(r)));
     }
 

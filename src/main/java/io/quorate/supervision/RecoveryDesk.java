@@ -136,8 +136,9 @@ final class RecoveryDesk {
         boolean isLetThrough =
                 wanted.map(kind -> isLetThrough(failure, kind, topology, now)).orElse(false);
         // One that is switched off is announced like one that nobody repairs.
-        Optional<RecoveryKind> kind =
-                wanted.filter(k -> rule(k, failure, topology, now).objection().isEmpty());
+        Optional<RecoveryKind> kind = wanted.map(k -> rule(k, failure, topology, now))
+                .filter(rule -> rule.objection().isEmpty() && !rule.isObserveOnly())
+                .map(KindRule::kind);
         boolean isAnnounced =
                 history().activeDetection(key, kind.isPresent(), now).isPresent();
         if (!isAnnounced || isLetThrough) {

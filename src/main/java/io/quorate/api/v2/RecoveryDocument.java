@@ -75,10 +75,10 @@ public record RecoveryDocument(
             @Says("What only the failed primary had; null when nothing is known to be lost.")
             Optional<LossDocument> loss) {
 
-        static ResultDocument of(RecoveryRecord.Result result) {
+        static ResultDocument of(RecoveryRecord.Result result, Optional<InstanceKey> successor) {
             return new ResultDocument(
                     result.isSuccessful(),
-                    result.successor().map(InstanceKey::toString),
+                    successor.map(InstanceKey::toString),
                     keys(result.participants()),
                     keys(result.lostReplicas()),
                     result.errors(),
@@ -183,7 +183,7 @@ public record RecoveryDocument(
                 recovery.startedAt(),
                 recovery.ended(),
                 recovery.activeUntil(),
-                recovery.result().map(ResultDocument::of),
+                recovery.result().map(result -> ResultDocument.of(result, recovery.reportedSuccessor())),
                 recovery.acknowledgement().map(by -> new AcknowledgementDocument(by.owner(), by.comment(), by.at())));
     }
 

@@ -90,12 +90,21 @@ final class NodeClient {
 
     /** Posts the file to a path below {@code /api/v2}. */
     JsonNode upload(String path, Path file) throws IOException, InterruptedException {
+        return post(path, "application/octet-stream", HttpRequest.BodyPublishers.ofFile(file));
+    }
+
+    JsonNode post(String path, byte[] json) throws IOException, InterruptedException {
+        return post(path, "application/json", HttpRequest.BodyPublishers.ofByteArray(json));
+    }
+
+    private JsonNode post(String path, String type, HttpRequest.BodyPublisher body)
+            throws IOException, InterruptedException {
         return accepted(exchange(
                 HttpRequest.newBuilder(URI.create(base() + "/api/v2" + path))
                         .version(HttpClient.Version.HTTP_1_1)
                         .timeout(UPLOAD)
-                        .header("Content-Type", "application/octet-stream")
-                        .POST(HttpRequest.BodyPublishers.ofFile(file)),
+                        .header("Content-Type", type)
+                        .POST(body),
                 HttpResponse.BodyHandlers.ofString()));
     }
 
@@ -134,7 +143,7 @@ final class NodeClient {
                 + read(response).path("detail").asText(response.body()));
     }
 
-    private HttpClient client() {
+    HttpClient client() {
         HttpClient.Builder builder = HttpClient.newBuilder().connectTimeout(CONNECT);
         Optional<Path> trusted = file(authorities, "QUORATE_CA");
         Optional<Path> shown = file(certificate, "QUORATE_CERT");
@@ -177,7 +186,7 @@ final class NodeClient {
                 : Credentials.basic(pair.substring(0, colon), pair.substring(colon + 1));
     }
 
-    private static Optional<Credentials> ofEnvironment(String prefix) {
+    static Optional<Credentials> ofEnvironment(String prefix) {
         return Optional.ofNullable(System.getenv(prefix + "_AUTH_USER"))
                 .filter(name -> !name.isEmpty())
                 .map(name -> Credentials.basic(

@@ -104,6 +104,7 @@ final class RehearsalNode implements AutoCloseable {
                 guardian,
                 LiveConfiguration.fixed(configuration),
                 provider,
+                provider.log(),
                 readModel,
                 probes,
                 metrics,

@@ -15,6 +15,7 @@ import io.quorate.app.log.LogProvider;
 import io.quorate.app.log.RaftLogProvider;
 import io.quorate.app.log.SharedLogProvider;
 import io.quorate.app.log.SingleLogProvider;
+import io.quorate.app.migration.StartupImport;
 import io.quorate.app.process.ErrorText;
 import io.quorate.app.process.NodeIdentity;
 import io.quorate.app.process.NodeMode;
@@ -61,6 +62,7 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The guardian: starts the parts of a node in order, and ends the node with a reason when a part it cannot do without
@@ -74,6 +76,8 @@ final class Root {
     private enum LogReady implements Command {
         INSTANCE
     }
+
+    private record Listen(Ports ports) implements Command {}
 
     private record Listening(HttpServer server) implements Command {}
 
@@ -101,6 +105,7 @@ final class Root {
     private final NodeIdentity identity;
     private final LogProvider keeper;
     private final ReplicatedLog log;
+    private final StartupImport startupImport;
     private final NodeMode duties;
     private final ProbeSamples samples;
     private final Samples metrics = new Samples();
@@ -124,6 +129,12 @@ final class Root {
         };
         this.keeper = DataFileLogProvider.around(provider, configuration, duties, clock);
         this.log = keeper.log();
+        this.startupImport = new StartupImport(
+                configuration,
+                log,
+                keeper::caughtUp,
+                context.getSystem().dispatchers().lookup(DispatcherSelector.fromConfig("quorate.hook-io")),
+                clock);
         this.samples = new ProbeSamples(configuration.duration(DiscoveryKeys.DISCOVERY_COLLECTION_RETENTION_SECONDS));
     }
 
@@ -189,9 +200,21 @@ final class Root {
                 () -> identity.facts(trouble()).publishingIn(stores.get()),
                 samples,
                 clock);
-        startHttp(duties == NodeMode.ALL ? watching(readModel) : keepingKeys(readModel));
+        Ports ports = duties == NodeMode.ALL ? watching(readModel) : keepingKeys(readModel);
+        if (duties == NodeMode.ALL
+                && keeper.seat().isEmpty()
+                && log.leadership().isLeader()) {
+            // A single node leads at once, so it can import before it answers requests.
+            context.pipeToSelf(startupImport.run(), (done, failure) -> unlessImportFailed(failure, new Listen(ports)));
+        } else {
+            startHttp(ports);
+        }
         promises.readModel().complete(readModel);
         return Behaviors.receive(Command.class)
+                .onMessage(Listen.class, listen -> {
+                    startHttp(listen.ports());
+                    return Behaviors.same();
+                })
                 .onMessage(Listening.class, this::onListening)
                 .onMessage(JoinIsDue.class, this::onJoinIsDue)
                 .onMessage(Leads.class, this::onLeads)
@@ -207,7 +230,17 @@ final class Root {
 
     private Ports watching(LiveReadModel readModel) {
         List<ActorRef<Void>> logActors = context.getChildren();
-        Watch watch = new Watch(context, live, keeper, readModel, samples, metrics, work, new Addresses(), clock);
+        Watch watch = new Watch(
+                context,
+                live,
+                keeper,
+                startupImport.guardedLog(),
+                readModel,
+                samples,
+                metrics,
+                work,
+                new Addresses(),
+                clock);
         Ports ports = watch.start();
         // Without one of these actors the node would answer requests but never fail a primary over.
         context.getChildren().stream()
@@ -245,8 +278,17 @@ final class Root {
 
     /** What an earlier leader left is seen to once all is known of it. */
     private Behavior<Command> onLeads(Leads leads) {
-        context.pipeToSelf(keeper.caughtUp(), (done, failure) -> new CaughtUp(leads, failure == null));
+        context.pipeToSelf(
+                keeper.caughtUp().thenCompose(done -> startupImport.run()),
+                (done, failure) -> unlessImportFailed(failure, new CaughtUp(leads, failure == null)));
         return Behaviors.same();
+    }
+
+    private static Command unlessImportFailed(@Nullable Throwable failure, Command next) {
+        return Optional.ofNullable(failure)
+                .flatMap(StartupImport::fatal)
+                .<Command>map(Failed::new)
+                .orElse(next);
     }
 
     private Behavior<Command> onCaughtUp(CaughtUp caughtUp) {

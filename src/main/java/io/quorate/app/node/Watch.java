@@ -125,6 +125,7 @@ final class Watch {
             ActorContext<?> context,
             LiveConfiguration live,
             LogProvider keeper,
+            ReplicatedLog log,
             LiveReadModel readModel,
             ProbeSamples samples,
             Samples metrics,
@@ -135,7 +136,7 @@ final class Watch {
         this.live = live;
         this.configuration = live.current();
         this.keeper = keeper;
-        this.log = keeper.log();
+        this.log = log;
         this.readModel = readModel;
         this.samples = samples;
         this.metrics = metrics;

@@ -7,6 +7,7 @@ import akka.http.javadsl.model.HttpMethod;
 import akka.http.javadsl.model.HttpMethods;
 import akka.http.javadsl.model.HttpResponse;
 import akka.http.javadsl.model.headers.RawHeader;
+import io.quorate.api.v2.ImportRequest;
 import io.quorate.api.v2.Wire;
 import io.quorate.http.Answer;
 import io.quorate.http.ApiRequest;
@@ -109,7 +110,8 @@ public final class EndpointAdapter {
             Bodies.discard(request.http(), system);
             return CompletableFuture.completedFuture(NO_BODY);
         }
-        return Bodies.read(request.http(), LONGEST_BODY, system).thenApply(bytes -> bytes.toArray());
+        int limit = endpoint.request().get() == ImportRequest.class ? ImportRequest.MAX_BYTES : LONGEST_BODY;
+        return Bodies.read(request.http(), limit, system).thenApply(bytes -> bytes.toArray());
     }
 
     private static Answer changed(Reply reply, ApiRequest request) {

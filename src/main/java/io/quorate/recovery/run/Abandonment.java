@@ -22,7 +22,7 @@ public final class Abandonment {
     public static List<RecoveryRecord> ofEarlierEpochs(ReplicatedLog log) {
         long epoch = log.leadership().epoch();
         return log.state().recoveries().recoveries().stream()
-                .filter(r -> r.isRunning() && r.epoch() != epoch)
+                .filter(r -> r.isRunning() && r.epoch() != epoch && !r.isImported())
                 .toList();
     }
 

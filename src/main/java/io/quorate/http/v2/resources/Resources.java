@@ -49,6 +49,7 @@ public final class Resources {
         all.addAll(new SubmissionResource(fleet, services, new TokenGenerator(settings)).endpoints());
         all.addAll(new PublicationResource(fleet, services.publication()).endpoints());
         all.addAll(new HostnameResource(ports, fleet).endpoints());
+        all.addAll(new ImportResource(services).endpoints());
         all.addAll(new PoolResource(fleet, services.pools()).endpoints());
         all.addAll(new AuditResource(fleet, ports.log()).endpoints());
         all.addAll(new SessionResource(settings.webUi(), ports).endpoints());

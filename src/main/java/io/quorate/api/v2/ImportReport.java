@@ -1,0 +1,32 @@
+package io.quorate.api.v2;
+
+import java.util.List;
+import java.util.stream.Collectors;
+
+@Says("What an import changed, or would change.")
+public record ImportReport(
+        List<ImportCount> counts,
+
+        @Says("The global recovery switch after the import.")
+        boolean recoveriesDisabled,
+
+        List<String> warnings) {
+
+    @Says("The entries of one kind.")
+    public record ImportCount(
+            String kind,
+            int imported,
+            int unchanged,
+
+            @Says("Expired, or in conflict with the stored state.")
+            int skipped,
+
+            int removed) {}
+
+    public String summary() {
+        return counts.stream()
+                        .map(count -> count.kind() + ": " + count.imported())
+                        .collect(Collectors.joining(", ")) + "; automatic recoveries are "
+                + (recoveriesDisabled ? "disabled" : "enabled");
+    }
+}

@@ -1,0 +1,125 @@
+package io.quorate.app.command;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import io.quorate.api.v2.ImportReport;
+import io.quorate.api.v2.ImportRequest;
+import io.quorate.api.v2.Wire;
+import io.quorate.app.migration.ApiReader;
+import io.quorate.app.migration.BackendSource;
+import io.quorate.app.migration.SourceApi;
+import io.quorate.config.Configuration;
+import io.quorate.model.Printable;
+import io.quorate.service.imports.ImportPlan;
+import io.quorate.settings.Values;
+import io.quorate.statemachine.ClusterState;
+import java.io.IOException;
+import java.io.PrintWriter;
+import java.net.ConnectException;
+import java.nio.file.Path;
+import java.time.Instant;
+import java.util.Optional;
+import java.util.concurrent.Callable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.ParameterException;
+import picocli.CommandLine.Parameters;
+import picocli.CommandLine.Spec;
+
+/** {@code quorate import}: reads the state of orchestrator or ham4db and sends it to a running node. */
+@Command(
+        name = "import",
+        mixinStandardHelpOptions = true,
+        description =
+                "Imports the state of orchestrator or ham4db into the running node at --url. Never changes the source, and can be repeated.")
+public final class ImportCommand implements Callable<Integer> {
+
+    private static final String ROW = "%-16s %9s %10s %8s %8s%n";
+
+    @Spec
+    @SuppressWarnings("NullAway.Init") // picocli sets it before call()
+    private CommandSpec spec;
+
+    @Parameters(
+            arity = "0..1",
+            paramLabel = "SOURCE",
+            description = "A SQLite backend file, or the URL of a running orchestrator or ham4db."
+                    + " Without it: the SQLite or MySQL backend that --config names.")
+    private String source = "";
+
+    @Mixin
+    private ConfigFiles configFiles = new ConfigFiles();
+
+    @Mixin
+    private NodeClient node = new NodeClient();
+
+    @Option(names = "--dry-run", description = "Shows what would be imported. Also works without a running node.")
+    private boolean isDryRun;
+
+    @Option(
+            names = "--replace",
+            description = "Lets the source win: overwrites entries that differ, removes downtimes and promotion rules"
+                    + " that its servers no longer have, and copies the global recovery switch.")
+    private boolean replace;
+
+    @Override
+    public Integer call() throws IOException, InterruptedException {
+        if (source.isEmpty() != spec.commandLine().getParseResult().hasMatchedOption("--config")) {
+            throw new ParameterException(spec.commandLine(), "Give either SOURCE or --config");
+        }
+        if (!source.isEmpty()) {
+            return send(readSource(), Values.DEFAULTS);
+        }
+        Optional<Configuration> configuration =
+                configFiles.load(spec.commandLine().getErr());
+        return configuration.isEmpty() ? 1 : send(BackendSource.read(configuration.get()), configuration.get());
+    }
+
+    private Optional<ImportRequest> readSource() {
+        if (source.matches("(?i)https?://.*")) {
+            return Optional.of(ApiReader.read(
+                    new SourceApi(node.client(), source, NodeClient.ofEnvironment("ORCHESTRATOR")), Instant.now()));
+        }
+        if (source.contains("://") || source.contains("@tcp(") || source.endsWith(".json")) {
+            throw new ParameterException(
+                    spec.commandLine(),
+                    "SOURCE must be a SQLite file or an HTTP URL; for a configuration file or a MySQL backend, use --config FILE");
+        }
+        return BackendSource.sqlite(Path.of(source));
+    }
+
+    private int send(Optional<ImportRequest> found, Values settings) throws IOException, InterruptedException {
+        ImportRequest request =
+                found.orElseThrow(() -> new IOException((source.isEmpty() ? "the configured backend" : source)
+                        + " has no orchestrator or ham4db tables; check the file or schema name"));
+        try {
+            JsonNode answer = node.post("/imports?dryRun=" + isDryRun + "&replace=" + replace, Wire.bytes(request));
+            print(request, Wire.read(Wire.bytes(answer), ImportReport.class));
+        } catch (IOException e) {
+            if (!isDryRun || !(e.getCause() instanceof ConnectException)) {
+                throw e;
+            }
+            spec.commandLine()
+                    .getErr()
+                    .println("warning: no node runs at " + node.base() + "; assuming an empty store");
+            print(
+                    request,
+                    ImportPlan.of(request, replace, ClusterState.EMPTY, settings, Instant.now())
+                            .report());
+        }
+        return 0;
+    }
+
+    private void print(ImportRequest request, ImportReport report) {
+        PrintWriter out = spec.commandLine().getOut();
+        out.println((isDryRun ? "Dry run; would import from " : "Imported from ") + Printable.line(request.source()));
+        out.printf(ROW, "", "imported", "unchanged", "skipped", "removed");
+        report.counts()
+                .forEach(count -> out.printf(
+                        ROW, count.kind(), count.imported(), count.unchanged(), count.skipped(), count.removed()));
+        out.println("Global recovery switch: " + (report.recoveriesDisabled() ? "disabled" : "enabled"));
+        report.warnings().forEach(warning -> out.println("warning: " + Printable.line(warning)));
+        out.flush();
+    }
+}

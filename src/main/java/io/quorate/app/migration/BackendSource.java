@@ -1,0 +1,128 @@
+package io.quorate.app.migration;
+
+import com.typesafe.config.ConfigFactory;
+import io.quorate.api.v2.ImportRequest;
+import io.quorate.config.Configuration;
+import io.quorate.config.mapping.ToJournal;
+import io.quorate.journal.mysql.MysqlConnections;
+import io.quorate.journal.store.StoreSettings;
+import io.quorate.settings.BackendKeys;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.sql.Connection;
+import java.sql.ResultSet;
+import java.sql.SQLException;
+import java.sql.Statement;
+import java.util.Optional;
+import java.util.stream.Stream;
+import org.sqlite.SQLiteConfig;
+import org.sqlite.SQLiteErrorCode;
+
+/** Reads a backend database in one read-only transaction. The result is empty if it has neither program's tables. */
+public final class BackendSource {
+
+    private static final int BUSY_MILLIS = 10_000;
+
+    private BackendSource() {}
+
+    private static boolean isMysql(Configuration c) {
+        return c.get(BackendKeys.BACKEND_DB).equalsIgnoreCase("mysql");
+    }
+
+    static boolean mayExist(Configuration c) {
+        return isMysql(c) || Files.isRegularFile(file(c));
+    }
+
+    /** Orchestrator's driver also accepts {@code file:PATH?OPTIONS}. */
+    private static Path file(Configuration c) {
+        return Path.of(c.get(BackendKeys.SQLITE3_DATA_FILE).replaceAll("^file:|\\?.*", ""));
+    }
+
+    public static Optional<ImportRequest> read(Configuration c) {
+        return isMysql(c) ? mysql(c) : sqlite(file(c));
+    }
+
+    public static Optional<ImportRequest> sqlite(Path file) {
+        String source = file.toAbsolutePath().toString();
+        if (!Files.isRegularFile(file) || !Files.isReadable(file)) {
+            throw new SourceException(source, "the file does not exist or this user cannot read it");
+        }
+        try {
+            return readFile(file.toRealPath(), source, true);
+        } catch (SQLException | IOException e) {
+            boolean isBusy = e instanceof SQLException sql && sql.getErrorCode() == SQLiteErrorCode.SQLITE_BUSY.code;
+            throw new SourceException(
+                    source,
+                    e.getMessage() + (isBusy ? "; try again" : "; repair the SQLite file or use an intact copy"),
+                    isBusy);
+        }
+    }
+
+    /**
+     * Even a read-only connection creates -wal and -shm files, whose owner could lock orchestrator out. A database that has no
+     * journal file is therefore opened as immutable, and read again with locks if it was written meanwhile.
+     */
+    private static Optional<ImportRequest> readFile(Path file, String source, boolean isFirstAttempt)
+            throws SQLException, IOException {
+        var modified = Files.getLastModifiedTime(file);
+        boolean isIdle = isFirstAttempt
+                && Stream.of("-wal", "-journal").noneMatch(suffix -> Files.exists(Path.of(file + suffix)));
+        SQLiteConfig config = new SQLiteConfig();
+        config.setReadOnly(true);
+        config.setBusyTimeout(BUSY_MILLIS);
+        try (Connection connection =
+                config.createConnection("jdbc:sqlite:" + file.toUri() + (isIdle ? "?immutable=1" : ""))) {
+            connection.setAutoCommit(false);
+            Optional<ImportRequest> state =
+                    new BackendReader(new BackendTables(connection, "SELECT name FROM sqlite_master")).read(source);
+            if (state.isPresent()) {
+                requireIntact(connection);
+            }
+            if (!isIdle || modified.equals(Files.getLastModifiedTime(file))) {
+                return state;
+            }
+        } catch (SQLException e) {
+            if (!isIdle || modified.equals(Files.getLastModifiedTime(file))) {
+                throw e;
+            }
+        }
+        return readFile(file, source, false);
+    }
+
+    /** A damaged page or index can hide rows without failing a query. */
+    private static void requireIntact(Connection connection) throws SQLException {
+        try (Statement statement = connection.createStatement();
+                ResultSet result = statement.executeQuery("PRAGMA integrity_check(1)")) {
+            if (result.next() && !"ok".equals(result.getString(1))) {
+                throw new SQLException(
+                        "the integrity check failed: " + result.getString(1).replace('\n', ' '));
+            }
+        }
+    }
+
+    private static Optional<ImportRequest> mysql(Configuration c) {
+        MysqlConnections backend = new MysqlConnections(StoreSettings.from(
+                        ToJournal.config(c).withFallback(ConfigFactory.load()).getConfig("quorate.journal.store"))
+                .mysql());
+        boolean isListed = false;
+        try (Connection connection = backend.open();
+                Statement statement = connection.createStatement()) {
+            statement.execute("SET SESSION time_zone = '+00:00'");
+            statement.execute("SET SESSION TRANSACTION ISOLATION LEVEL REPEATABLE READ");
+            statement.execute("START TRANSACTION READ ONLY");
+            BackendTables tables = new BackendTables(connection, "SHOW TABLES");
+            isListed = true;
+            return new BackendReader(tables).read(backend.name());
+        } catch (SQLException e) {
+            boolean isUnreachable = !isListed || String.valueOf(e.getSQLState()).startsWith("08");
+            throw new SourceException(
+                    backend.name(),
+                    String.valueOf(e.getMessage()).lines().findFirst().orElse("")
+                            + (isUnreachable
+                                    ? "; check the server and the MySQLOrchestrator settings"
+                                    : "; check the table and the account's SELECT privilege"),
+                    isUnreachable);
+        }
+    }
+}

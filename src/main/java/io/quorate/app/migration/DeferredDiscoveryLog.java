@@ -1,0 +1,62 @@
+package io.quorate.app.migration;
+
+import io.quorate.log.Leadership;
+import io.quorate.log.ReplicatedLog;
+import io.quorate.statemachine.Change;
+import io.quorate.statemachine.ClusterState;
+import io.quorate.statemachine.FleetChange;
+import io.quorate.statemachine.Outcome;
+import java.util.Optional;
+import java.util.concurrent.CompletionStage;
+import java.util.function.Consumer;
+import java.util.function.Supplier;
+
+/** Proposes new servers only after the prerequisite has completed. Other changes may overtake them. */
+record DeferredDiscoveryLog(ReplicatedLog log, Supplier<CompletionStage<Void>> prerequisite) implements ReplicatedLog {
+
+    private CompletionStage<Outcome> defer(Change change, Supplier<CompletionStage<Outcome>> proposal) {
+        return change instanceof FleetChange.Discover
+                ? prerequisite.get().thenCompose(done -> proposal.get())
+                : proposal.get();
+    }
+
+    @Override
+    public CompletionStage<Outcome> propose(Change change) {
+        return defer(change, () -> log.propose(change));
+    }
+
+    @Override
+    public CompletionStage<Outcome> propose(Change change, String requestId) {
+        return defer(change, () -> log.propose(change, requestId));
+    }
+
+    @Override
+    public CompletionStage<Outcome> proposeForClient(Change change, Optional<String> requestId) {
+        return defer(change, () -> log.proposeForClient(change, requestId));
+    }
+
+    @Override
+    public boolean supports(int format) {
+        return log.supports(format);
+    }
+
+    @Override
+    public ClusterState state() {
+        return log.state();
+    }
+
+    @Override
+    public Leadership leadership() {
+        return log.leadership();
+    }
+
+    @Override
+    public Subscription onApplied(Consumer<ClusterState> listener) {
+        return log.onApplied(listener);
+    }
+
+    @Override
+    public Subscription onLeadership(Consumer<Leadership> listener) {
+        return log.onLeadership(listener);
+    }
+}

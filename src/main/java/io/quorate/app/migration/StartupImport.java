@@ -1,0 +1,157 @@
+package io.quorate.app.migration;
+
+import io.quorate.api.v2.ImportRequest;
+import io.quorate.config.Configuration;
+import io.quorate.log.LogUnavailable;
+import io.quorate.log.ReplicatedLog;
+import io.quorate.service.Failures;
+import io.quorate.service.Rejected;
+import io.quorate.service.imports.ImportPlan;
+import io.quorate.settings.RecoveryKeys;
+import io.quorate.statemachine.ClusterState;
+import io.quorate.statemachine.RecoveryChange;
+import io.quorate.statemachine.RegistrationChange;
+import io.quorate.statemachine.Registrations;
+import java.time.InstantSource;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.Executor;
+import java.util.function.Supplier;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Imports the configured backend into an empty store. Its progress is replicated state, so the next leader completes an
+ * interrupted import and no node repeats a finished one.
+ */
+public final class StartupImport {
+    private static final Logger LOG = LoggerFactory.getLogger(StartupImport.class);
+
+    /** A host attribute. Its name and values are stored data. */
+    private static final String MARKER = "quorate-import";
+
+    private static final String STARTED = "started";
+    private static final String ENDED = "ended";
+
+    private final Configuration configuration;
+    private final ReplicatedLog log;
+    private final Supplier<CompletionStage<Void>> caughtUp;
+    private final Executor blocking;
+    private final InstantSource clock;
+    private volatile boolean mayHaveSource;
+    private volatile boolean hasWarned;
+    private CompletableFuture<Void> attempt = CompletableFuture.completedFuture(null);
+
+    /** @param caughtUp completes when this node has applied everything that is committed */
+    public StartupImport(
+            Configuration configuration,
+            ReplicatedLog log,
+            Supplier<CompletionStage<Void>> caughtUp,
+            Executor blocking,
+            InstantSource clock) {
+        this.configuration = configuration;
+        this.log = log;
+        this.caughtUp = caughtUp;
+        this.blocking = blocking;
+        this.clock = clock;
+        this.mayHaveSource =
+                configuration.get(RecoveryKeys.IMPORT_ON_FIRST_START) && BackendSource.mayExist(configuration);
+    }
+
+    /** The log, except that no server is added before the import has ended. Without servers there is no recovery. */
+    public ReplicatedLog guardedLog() {
+        return new DeferredDiscoveryLog(log, this::run);
+    }
+
+    /** Completes when no import is due any more. After a failure, the next call tries again. */
+    public synchronized CompletionStage<Void> run() {
+        if (attempt.isDone()) {
+            attempt = isDue()
+                    ? caughtUp.get()
+                            .thenComposeAsync(done -> importIfDue(), blocking)
+                            .toCompletableFuture()
+                    : CompletableFuture.completedFuture(null);
+        }
+        return attempt;
+    }
+
+    /** Why the node must stop after this failure of {@link #run}; empty if another attempt may succeed. */
+    public static Optional<String> fatal(Throwable failure) {
+        return Failures.cause(failure) instanceof SourceException e && !e.isTransient()
+                ? Optional.of(e.getMessage() + ". To start without that state, set ImportOnFirstStart to false")
+                : Optional.empty();
+    }
+
+    private String marker() {
+        return Optional.ofNullable(log.state().registrations().hostAttributes().get(Registrations.NO_HOST))
+                .map(attributes -> attributes.get(MARKER))
+                .map(Registrations.HostAttribute::value)
+                .orElse("");
+    }
+
+    private boolean isDue() {
+        ClusterState state = log.state();
+        boolean isEmpty = state.fleet().known().isEmpty()
+                && state.recoveries().recoveries().isEmpty();
+        return marker().equals(STARTED) || (mayHaveSource && isEmpty && marker().isEmpty());
+    }
+
+    private CompletionStage<Void> importIfDue() {
+        if (!isDue()) {
+            return CompletableFuture.completedFuture(null);
+        }
+        if (!log.leadership().isLeader()) {
+            throw new LogUnavailable("this node is not the leader");
+        }
+        Optional<ImportRequest> found = mayHaveSource ? read() : Optional.empty();
+        mayHaveSource = found.isPresent();
+        if (found.isPresent()) {
+            return commit(found.get());
+        }
+        if (!marker().equals(STARTED)) {
+            return CompletableFuture.completedFuture(null);
+        }
+        LOG.error(
+                "An import was interrupted, and this node has no source to complete it from. Disabling automatic recoveries:"
+                        + " run 'quorate import', then 'quorate-client enable-global-recoveries'");
+        return log.propose(new RecoveryChange.SetRecoveriesDisabled(true)).thenCompose(done -> mark(ENDED));
+    }
+
+    private Optional<ImportRequest> read() {
+        try {
+            return BackendSource.read(configuration);
+        } catch (SourceException e) {
+            if (e.isTransient() && !hasWarned) {
+                hasWarned = true;
+                LOG.warn("Discovery waits for the import, which will be retried: {}", e.getMessage());
+            }
+            throw e;
+        }
+    }
+
+    private CompletionStage<Void> commit(ImportRequest request) {
+        ImportPlan plan;
+        try {
+            plan = ImportPlan.of(request, false, log.state(), configuration, clock.instant());
+        } catch (Rejected e) {
+            throw new SourceException(request.source(), e.getMessage() + "; correct or delete that row");
+        }
+        return mark(STARTED)
+                .thenCompose(done -> plan.commit(log))
+                .thenCompose(report -> mark(ENDED))
+                .thenRun(() -> {
+                    LOG.info(
+                            "Imported from {}: {}",
+                            request.source(),
+                            plan.report().summary());
+                    plan.report().warnings().forEach(warning -> LOG.warn("Import: {}", warning));
+                });
+    }
+
+    private CompletionStage<Void> mark(String progress) {
+        return log.propose(new RegistrationChange.PutHostAttribute(
+                        Registrations.NO_HOST, MARKER, progress, clock.instant()))
+                .thenRun(() -> {});
+    }
+}

@@ -1,0 +1,129 @@
+package io.quorate.service.imports;
+
+import io.quorate.api.v2.ImportReport;
+import io.quorate.api.v2.Wire;
+import io.quorate.model.InstanceKey;
+import io.quorate.service.Rejected;
+import io.quorate.statemachine.Change;
+import io.quorate.statemachine.ClusterState;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.Stream;
+
+/** The changes planned so far, the state that they lead to, and the counts for the report. */
+final class ImportDraft {
+
+    enum Kind {
+        SERVERS,
+        ALIASES,
+        DOWNTIMES,
+        MAINTENANCES,
+        PROMOTION_RULES,
+        TAGS,
+        POOLS,
+        HOSTNAMES,
+        RECOVERIES
+    }
+
+    enum Result {
+        IMPORTED,
+        UNCHANGED,
+        SKIPPED,
+        REMOVED
+    }
+
+    private static final int BATCH_SIZE = 200;
+    private static final int MAX_NAME = 255;
+    private static final int MAX_TEXT = 1024;
+
+    private final List<List<Change>> batches = new ArrayList<>();
+    private final List<Change> batch = new ArrayList<>();
+    private final Map<Map.Entry<Kind, Result>, Integer> counts = new HashMap<>();
+    private final List<String> warnings = new ArrayList<>();
+    private ClusterState state;
+
+    ImportDraft(ClusterState state) {
+        this.state = state;
+    }
+
+    ClusterState state() {
+        return state;
+    }
+
+    void add(Change change) {
+        state = change.applyTo(state).state();
+        batch.add(change);
+        if (batch.size() == BATCH_SIZE) {
+            endBatch();
+        }
+    }
+
+    /** Later changes are proposed only after the earlier ones are committed. */
+    void endBatch() {
+        if (!batch.isEmpty()) {
+            batches.add(List.copyOf(batch));
+            batch.clear();
+        }
+    }
+
+    void count(Kind kind, Result result) {
+        counts.merge(Map.entry(kind, result), 1, Integer::sum);
+    }
+
+    void warn(String warning) {
+        warnings.add(warning);
+    }
+
+    void skip(Kind kind, String warning) {
+        count(kind, Result.SKIPPED);
+        warn(warning);
+    }
+
+    ImportPlan finish() {
+        endBatch();
+        List<ImportReport.ImportCount> rows = Stream.of(Kind.values())
+                .map(kind -> new ImportReport.ImportCount(
+                        Wire.word(kind),
+                        total(kind, Result.IMPORTED),
+                        total(kind, Result.UNCHANGED),
+                        total(kind, Result.SKIPPED),
+                        total(kind, Result.REMOVED)))
+                .toList();
+        return new ImportPlan(batches, new ImportReport(rows, state.recoveries().areDisabled(), warnings));
+    }
+
+    private int total(Kind kind, Result result) {
+        return counts.getOrDefault(Map.entry(kind, result), 0);
+    }
+
+    static InstanceKey key(String server) {
+        return InstanceKey.parse(server, 0)
+                .filter(key ->
+                        key.isValid() && key.port() <= 65_535 && key.host().length() <= MAX_NAME)
+                .orElseThrow(() -> Rejected.field("server", "is '" + text(server) + "'; expected host:port"));
+    }
+
+    static String name(String field, String value) {
+        if (value.isEmpty() || value.length() > MAX_NAME) {
+            throw Rejected.field(field, "has " + value.length() + " characters; expected 1 to " + MAX_NAME);
+        }
+        return value;
+    }
+
+    /** Free text is shortened rather than refused. */
+    static String text(String value) {
+        return value.codePointCount(0, value.length()) <= MAX_TEXT
+                ? value
+                : value.substring(0, value.offsetByCodePoints(0, MAX_TEXT));
+    }
+
+    static Instant time(Instant value) {
+        if (value.isBefore(Instant.EPOCH) || value.isAfter(Instant.parse("9999-12-31T23:59:59Z"))) {
+            throw Rejected.field("time", "is " + value + "; expected a year from 1970 to 9999");
+        }
+        return value;
+    }
+}

@@ -1,0 +1,96 @@
+package io.quorate.service.imports;
+
+import static io.quorate.service.imports.ImportDraft.key;
+
+import io.quorate.api.v2.ImportReport;
+import io.quorate.api.v2.ImportRequest;
+import io.quorate.api.v2.ProblemCode;
+import io.quorate.log.ReplicatedLog;
+import io.quorate.model.InstanceKey;
+import io.quorate.service.Rejected;
+import io.quorate.service.imports.ImportDraft.Kind;
+import io.quorate.service.imports.ImportDraft.Result;
+import io.quorate.settings.Values;
+import io.quorate.statemachine.Change;
+import io.quorate.statemachine.ClusterState;
+import io.quorate.statemachine.FleetChange;
+import io.quorate.statemachine.Outcome;
+import io.quorate.statemachine.RecoveryChange;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.TreeSet;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+
+/**
+ * The changes of one import. Servers come last, so none is monitored before its downtime, its promotion rule, the blocks
+ * and the global switch are stored. After an interruption, a new plan contains what is still missing.
+ */
+public record ImportPlan(List<List<Change>> batches, ImportReport report) {
+
+    private static final int SERVERS_PER_CHANGE = 2000;
+
+    /**
+     * @param replace whether the source wins where it differs from the state
+     * @throws Rejected if the request is invalid
+     */
+    public static ImportPlan of(
+            ImportRequest request, boolean replace, ClusterState state, Values settings, Instant now) {
+        ImportDraft draft = new ImportDraft(state);
+        boolean wasDisabled = state.recoveries().areDisabled();
+        if (request.recoveriesDisabled() && !wasDisabled) {
+            draft.add(new RecoveryChange.SetRecoveriesDisabled(true));
+        }
+        new MetadataImport(draft, replace, settings, now).add(request);
+        request.recoveries().forEach(new RecoveryImport(draft, settings, now)::add);
+        draft.endBatch();
+        addServers(request, draft);
+        if (wasDisabled && !request.recoveriesDisabled()) {
+            if (replace) {
+                draft.add(new RecoveryChange.SetRecoveriesDisabled(false));
+            } else {
+                draft.warn("Recoveries are enabled in the source but stay disabled here; --replace enables them");
+            }
+        }
+        return draft.finish();
+    }
+
+    private static void addServers(ImportRequest request, ImportDraft draft) {
+        List<InstanceKey> unknown = new ArrayList<>();
+        request.servers().stream().map(ImportDraft::key).distinct().forEach(key -> {
+            boolean isKnown = draft.state().fleet().known().contains(key);
+            draft.count(Kind.SERVERS, isKnown ? Result.UNCHANGED : Result.IMPORTED);
+            if (!isKnown) {
+                unknown.add(key);
+            }
+        });
+        for (int from = 0; from < unknown.size(); from += SERVERS_PER_CHANGE) {
+            draft.add(new FleetChange.Discover(
+                    new TreeSet<>(unknown.subList(from, Math.min(unknown.size(), from + SERVERS_PER_CHANGE)))));
+            draft.endBatch();
+        }
+    }
+
+    /** Stops after the first batch in which a change fails or is refused. */
+    public CompletionStage<ImportReport> commit(ReplicatedLog log) {
+        CompletionStage<Void> done = CompletableFuture.completedFuture(null);
+        for (List<Change> batch : batches) {
+            done = done.thenCompose(previous -> CompletableFuture.allOf(batch.stream()
+                    .map(change -> log.propose(change)
+                            .thenAccept(ImportPlan::requireDone)
+                            .toCompletableFuture())
+                    .toArray(CompletableFuture[]::new)));
+        }
+        return done.thenApply(all -> report);
+    }
+
+    private static void requireDone(Outcome outcome) {
+        if (outcome instanceof Outcome.Refused refused) {
+            throw new Rejected(
+                    ProblemCode.REFUSED_BY_STATE,
+                    "The state changed during the import: " + refused.reason(),
+                    "Repeat the import.");
+        }
+    }
+}

@@ -1,0 +1,219 @@
+package io.quorate.app;
+
+import static io.quorate.app.FailoverFixture.waiting;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import com.sun.net.httpserver.HttpServer;
+import io.quorate.model.Secret;
+import io.quorate.mysql.ServerGateway;
+import io.quorate.mysql.Settings;
+import io.quorate.mysql.jdbc.JdbcServerGateways;
+import io.quorate.operations.run.MarkerInjection;
+import io.quorate.sandbox.SandboxServer;
+import io.quorate.sandbox.ServerDistribution;
+import java.io.IOException;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.time.InstantSource;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Checks the general log of real servers while an observe-only node has every reason to act. */
+class ObserveOnlyIT {
+
+    /** Reads and session settings. Deliberately independent of the node's own filter. */
+    private static final String HARMLESS =
+            "(?is)\\s*(/\\*.*?\\*/)?\\s*(SELECT|SHOW|SET (SESSION (autocommit|TRANSACTION READ ONLY)|NAMES|autocommit|character_set_results|sql_mode))\\b[^;]*;?\\s*";
+
+    @TempDir
+    private Path folder;
+
+    private final AtomicInteger consulRequests = new AtomicInteger();
+
+    @Test
+    void changesNothingUntilTheModeIsSwitchedOff() throws Exception {
+        observe(ServerDistribution.MYSQL_8_0);
+    }
+
+    @Test
+    @Tag("long")
+    void changesNothingOnMariaDb() throws Exception {
+        observe(ServerDistribution.MARIADB_11_4);
+    }
+
+    private void observe(ServerDistribution distribution) throws Exception {
+        HttpServer consul = HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
+        consul.createContext("/", exchange -> {
+            consulRequests.incrementAndGet();
+            exchange.sendResponseHeaders(503, -1);
+            exchange.close();
+        });
+        consul.start();
+        Path hook = folder.resolve("hook");
+        try (FailoverFixture fixture =
+                FailoverFixture.startKnowing(distribution, builder -> builder.replicas(2), servers -> {
+                    servers.servers().forEach(this::startGeneralLog);
+                    return Map.of(
+                            "ObserveOnly",
+                            true,
+                            "InstancePollSeconds",
+                            1,
+                            "PrimaryStallSeconds",
+                            1,
+                            "AutoPseudoGTID",
+                            true,
+                            "RecoverWritableReplicas",
+                            true,
+                            "WriteProbeSeconds",
+                            1,
+                            "OnFailureDetectionProcesses",
+                            List.of("touch " + hook),
+                            "ConsulAddress",
+                            "127.0.0.1:" + consul.getAddress().getPort());
+                })) {
+            try {
+                observeHealthyCluster(fixture);
+                fixture.primary().pause();
+                awaitAudit(fixture, "would-reconnect");
+                fixture.primary().kill();
+                awaitAudit(fixture, "would-recover");
+                fixture.awaitRounds(1);
+                fixture.assertNothingWasDone();
+                assertThat(fixture.detections()).isNotEmpty();
+                assertThat(hook).doesNotExist();
+                assertThat(consulRequests).hasValue(0);
+                assertThat(fixture.node().readModel().state().keyValues().revision())
+                        .isZero();
+                assertOnlyReads(fixture.servers().servers());
+
+                fixture.node().restart(Map.of("ObserveOnly", false));
+                SandboxServer successor = fixture.server(fixture.awaitSettled(fixture.awaitRecovery())
+                        .successor()
+                        .orElseThrow());
+                assertThat(statements(successor)).anyMatch(sql -> !sql.matches(HARMLESS));
+                waiting("the hook runs and keys are published")
+                        .until(() -> Files.exists(hook) && consulRequests.get() > 0);
+
+                observeFencedPrimary(fixture);
+            } finally {
+                fixture.servers().servers().stream()
+                        .filter(SandboxServer::isRunning)
+                        .forEach(server -> {
+                            server.resume();
+                            server.execute("SET GLOBAL general_log = 0");
+                        });
+            }
+        } finally {
+            consul.stop(0);
+        }
+    }
+
+    private void observeHealthyCluster(FailoverFixture fixture) {
+        Operator operator = fixture.operator();
+        SandboxServer replica = fixture.server("replica1");
+        assertThat(operator.read("health").at("/Details/ObserveOnly").asBoolean())
+                .isTrue();
+        assertThat(operator.outlook("readiness", fixture.primary().key()).findValuesAsText("setBy"))
+                .contains("ObserveOnly");
+        for (String command : List.of(
+                "stop-replica/",
+                "set-writeable/",
+                "recover/",
+                "force-master-failover/",
+                "graceful-master-takeover-auto/")) {
+            assertThatThrownBy(() -> operator.command(command + at(replica))).hasMessageContaining("ObserveOnly");
+        }
+        assertThatThrownBy(() -> operator.command("submit-masters-to-kv-stores"))
+                .hasMessageContaining("ObserveOnly");
+        operator.command("graceful-master-takeover-auto/" + at(replica) + "?dryRun=true");
+
+        Settings settings = Settings.withAccount("quorate", Secret.of("quorate"))
+                .with(new Settings.Options(Duration.ZERO, -1, true, true));
+        try (ServerGateway gateway =
+                new JdbcServerGateways(settings, InstantSource.system()).forOperations(replica.key())) {
+            assertThatThrownBy(() -> gateway.setReadOnly(false, false)).hasMessageContaining("ObserveOnly");
+            assertThatThrownBy(() -> gateway.reconnectReplication("", Duration.ofSeconds(1)))
+                    .hasMessageContaining("ObserveOnly");
+        }
+        replica.execute("SET GLOBAL read_only = 0");
+        fixture.awaitRounds((int) MarkerInjection.EVERY.toSeconds());
+        replica.execute("SET GLOBAL read_only = 1");
+    }
+
+    private void observeFencedPrimary(FailoverFixture fixture) {
+        SandboxServer old = fixture.primary();
+        fixture.node().restart(Map.of("ObserveOnly", true));
+        assertThat(fixture.node().readModel().state().recoveries().servers().isFenced(old.key()))
+                .isTrue();
+        old.start();
+        old.execute("SET GLOBAL read_only = 0");
+        waiting("the fenced server is probed")
+                .ignoreExceptions()
+                .until(() -> fixture.member(old).isLastCheckValid());
+        fixture.awaitRounds(2);
+        assertThat(Inspection.of(old).isReadOnly()).isFalse();
+    }
+
+    private static String at(SandboxServer server) {
+        return server.key().host() + "/" + server.port();
+    }
+
+    private static void awaitAudit(FailoverFixture fixture, String type) {
+        waiting(type)
+                .until(() -> fixture.operator()
+                        .read("audit")
+                        .findValuesAsText("AuditType")
+                        .contains(type));
+    }
+
+    private Path generalLog(SandboxServer server) {
+        return server.dataFolder().resolve(folder.getFileName() + ".log");
+    }
+
+    private void startGeneralLog(SandboxServer server) {
+        server.execute(
+                "SET GLOBAL general_log_file = '" + generalLog(server) + "'",
+                "SET GLOBAL log_output = 'FILE'",
+                "SET GLOBAL general_log = 1");
+    }
+
+    private void assertOnlyReads(List<SandboxServer> servers) throws IOException {
+        for (SandboxServer server : servers) {
+            assertThat(statements(server))
+                    .isNotEmpty()
+                    .filteredOn(sql -> !sql.matches(HARMLESS))
+                    .as("changes on %s", server)
+                    .isEmpty();
+        }
+    }
+
+    /** The statements of the topology account. */
+    private List<String> statements(SandboxServer server) throws IOException {
+        Set<String> connections = new HashSet<>();
+        List<String> statements = new ArrayList<>();
+        Matcher entry = Pattern.compile("(\\d+) (Connect|Query|Execute)\t(.*)")
+                .matcher(Files.readString(generalLog(server), StandardCharsets.ISO_8859_1));
+        while (entry.find()) {
+            if (entry.group(3).startsWith("quorate@")) {
+                connections.add(entry.group(1));
+            } else if (connections.contains(entry.group(1))) {
+                statements.add(entry.group(3));
+            }
+        }
+        return statements;
+    }
+}

@@ -1,0 +1,199 @@
+package io.quorate.app.migration;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.quorate.api.v2.ImportReport;
+import io.quorate.api.v2.ImportRequest;
+import io.quorate.api.v2.Wire;
+import io.quorate.config.Configuration;
+import io.quorate.model.BinlogCoordinates;
+import io.quorate.model.FailureSummary;
+import io.quorate.model.InstanceKey;
+import io.quorate.model.RecoveryKind;
+import io.quorate.model.RecoveryRecord;
+import io.quorate.recovery.run.Abandonment;
+import io.quorate.recovery.run.FakeLog;
+import io.quorate.service.imports.ImportPlan;
+import io.quorate.settings.Values;
+import io.quorate.statemachine.RecoveryChange;
+import io.quorate.statemachine.ServerStatuses;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.sql.Connection;
+import java.sql.DriverManager;
+import java.sql.Statement;
+import java.time.Duration;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
+
+class ImportTest {
+    private final SampleBackend sample = SampleBackend.named();
+    private final InstanceKey db1 = sample.servers.get(0);
+    private final FakeLog log = new FakeLog();
+
+    @TempDir
+    private Path folder;
+
+    private ImportRequest read(String... edits) throws Exception {
+        return BackendSource.sqlite(sample.sqlite(folder, "orchestrator", edits))
+                .orElseThrow();
+    }
+
+    private ImportPlan plan(ImportRequest request, boolean replace) {
+        return ImportPlan.of(request, replace, log.state(), Values.DEFAULTS, sample.now);
+    }
+
+    private ImportReport commit(ImportRequest request, boolean replace) {
+        return plan(request, replace).commit(log).toCompletableFuture().join();
+    }
+
+    private Optional<String> blocker(InstanceKey key) {
+        return log.state()
+                .recoveries()
+                .blockerOf(RecoveryKind.PRIMARY, key, key.toString(), sample.now)
+                .map(RecoveryRecord::uid);
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"orchestrator", "ham4db"})
+    void importsEverythingOnceAndLeavesTheSourceUnchanged(String program) throws Exception {
+        Path file = sample.sqlite(folder, program);
+        byte[] before = Files.readAllBytes(file);
+        ImportRequest request = BackendSource.sqlite(file).orElseThrow();
+        commit(Wire.read(Wire.bytes(request), ImportRequest.class), false);
+
+        sample.assertImported(log.state());
+        assertThat(log.state().fleet().known()).hasSize(3);
+        assertThat(log.state().notes().unresolved()).isEqualTo(Map.of(db1, "vip1"));
+        assertThat(plan(request, false).batches()).isEmpty();
+        assertThat(plan(request, true).batches()).isEmpty();
+        assertThat(file).hasBinaryContent(before);
+        assertThat(folder.toFile().list()).hasSize(1);
+    }
+
+    @Test
+    void readsRowsThatALiveWriterHasNotCheckpointed() throws Exception {
+        Path file = sample.sqlite(folder, "orchestrator");
+        try (Connection live = DriverManager.getConnection("jdbc:sqlite:" + file);
+                Statement statement = live.createStatement()) {
+            statement.execute("DELETE FROM global_recovery_disable");
+            assertThat(BackendSource.sqlite(file).orElseThrow().recoveriesDisabled())
+                    .isFalse();
+        }
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void noPartOfAnImportChangesAFenceOrCanBeResumed(boolean hasTypedStatuses) throws Exception {
+        if (hasTypedStatuses) {
+            log.propose(new RecoveryChange.MigrateServerStatuses(sample.now));
+        }
+        FailureSummary failure =
+                new FailureSummary(db1, "DeadMaster", "", List.of(), "db1:3306", "", "", true, false, List.of(), "");
+        log.propose(new RecoveryChange.RegisterRecovery(
+                "own", RecoveryKind.PRIMARY, failure, "n1", 7, 0, false, sample.now, Duration.ofHours(1)));
+        log.propose(new RecoveryChange.ResolveRecovery(
+                "own",
+                new RecoveryRecord.Result(
+                        true,
+                        Optional.of(sample.servers.get(1)),
+                        "",
+                        "",
+                        BinlogCoordinates.NONE,
+                        List.of(),
+                        List.of(),
+                        List.of()),
+                sample.now));
+        ServerStatuses before = log.state().recoveries().servers();
+        assertThat(before.isFenced(db1)).isTrue();
+
+        plan(read(), true).batches().stream().flatMap(List::stream).forEach(change -> {
+            log.propose(change);
+            assertThat(log.state().recoveries().servers()).isEqualTo(before);
+            assertThat(Abandonment.ofEarlierEpochs(log)).isEmpty();
+        });
+        assertThat(log.state().recoveries().recovery("second")).isPresent();
+        assertThat(blocker(sample.servers.get(1))).contains("own");
+    }
+
+    @Test
+    void onlyReplaceOverwritesRemovesOrEnablesRecoveries() throws Exception {
+        commit(read(), false);
+        ImportRequest later = read(
+                "DELETE FROM global_recovery_disable",
+                "DELETE FROM database_instance_downtime",
+                "DELETE FROM candidate_database_instance",
+                "UPDATE database_instance_tags SET tag_value = 'etl'");
+        assertThat(commit(later, false).warnings()).hasSize(2);
+        sample.assertImported(log.state());
+
+        assertThat(commit(later, true).recoveriesDisabled()).isFalse();
+        assertThat(log.state().notes().downtimes()).isEmpty();
+        assertThat(log.state().notes().candidates()).isEmpty();
+        assertThat(log.state().notes().tags().get(sample.servers.get(2))).containsEntry("role", "etl");
+    }
+
+    @Test
+    void anUnfinishedRecoveryBlocksUntilItsResultIsImported() throws Exception {
+        commit(read("UPDATE topology_recovery SET end_recovery = NULL, is_successful = 0 WHERE uid = 'second'"), false);
+        assertThat(log.state().recoveries().recoveries()).noneMatch(RecoveryRecord::isRunning);
+        assertThat(blocker(sample.servers.get(2))).contains("second-unfinished");
+
+        commit(read(), false);
+        assertThat(blocker(db1)).contains("second");
+        commit(read("UPDATE topology_recovery SET acknowledged = 1, in_active_period = 0"), false);
+        assertThat(sample.servers).allSatisfy(key -> assertThat(blocker(key)).isEmpty());
+    }
+
+    @Test
+    void withAnAliasQueryOnlyOverridesAreStored() throws Exception {
+        Configuration settings =
+                StartupImportTest.configuration(folder, Map.of("DetectClusterAliasQuery", "SELECT 'shop'"));
+        ImportPlan.of(read(), false, log.state(), settings, sample.now).commit(log);
+        assertThat(log.state().notes().aliasOverrides()).isEmpty();
+        ImportPlan.of(
+                        read("INSERT INTO cluster_alias_override VALUES ('db1:3306', 'shop')"),
+                        false,
+                        log.state(),
+                        settings,
+                        sample.now)
+                .commit(log);
+        assertThat(log.state().notes().aliasOverrides()).containsEntry("db1:3306", "shop");
+    }
+
+    @ParameterizedTest
+    @CsvSource(
+            delimiter = '|',
+            value = {
+                "DROP TABLE %s | global_recovery_disable", "DROP TABLE %s | database_instance",
+                        "ALTER TABLE %s DROP COLUMN reason | database_instance_downtime",
+                "UPDATE %s SET end_timestamp = 'soon' | database_instance_downtime",
+                        "UPDATE %s SET promotion_rule = 'never' | candidate_database_instance",
+                        "UPDATE %s SET port = 'x' | database_instance"
+            })
+    void aDamagedTableIsNamed(String damage, String table) {
+        assertThatThrownBy(() -> read(damage.formatted(table)))
+                .isInstanceOf(SourceException.class)
+                .hasMessageContaining("table " + table);
+    }
+
+    @Test
+    void aDamagedFileIsNamed() throws Exception {
+        Path file = sample.sqlite(folder, "orchestrator");
+        byte[] intact = Files.readAllBytes(file);
+        for (byte[] damaged : List.of(Arrays.copyOf(intact, intact.length / 2), Arrays.copyOfRange(intact, 1, 5000))) {
+            Files.write(file, damaged);
+            assertThatThrownBy(() -> BackendSource.sqlite(file))
+                    .isInstanceOf(SourceException.class)
+                    .hasMessageContaining(file.toString());
+        }
+    }
+}
