@@ -48,6 +48,20 @@ groups:
         annotations:
           summary: '{{ $value }} servers of {{ $labels.cluster }} are {{ $labels.state }}.'
 
+      - alert: QuorateServerLeftBehind
+        expr: max by (job, cluster) (quorate_cluster_servers{state="left_behind"} and on (job, instance) quorate_node_leader == 1) > 0
+        for: 1h
+        labels: {severity: warning}
+        annotations:
+          summary: 'A former primary or lost replica of {{ $labels.cluster }} has not rejoined. Rejoin or forget it.'
+
+      - alert: QuorateNodesDisagree
+        expr: sum by (job) (quorate_votes{verdict!="confirmed"} and on (job, instance) quorate_node_leader == 1) > 0
+        for: 1m
+        labels: {severity: warning}
+        annotations:
+          summary: 'The leader cannot reach a source, and no majority confirms the failure. See /api/v2/votes.'
+
       - alert: QuorateReplicationLag
         expr: max by (job, cluster) (quorate_cluster_replication_lag_seconds and on (job, instance) quorate_node_leader == 1) > 60
         for: 5m

@@ -7,6 +7,7 @@ import io.quorate.analysis.Evidence;
 import io.quorate.analysis.Severity;
 import io.quorate.analysis.StructureWarning;
 import io.quorate.model.Condition;
+import io.quorate.model.Downtime;
 import io.quorate.model.InstanceKey;
 import io.quorate.model.Member;
 import io.quorate.model.ServerStatus;
@@ -87,7 +88,8 @@ public final class FleetClusterJson {
 
     /**
      * {@code failing}: a critical diagnosis, or a primary out of reach; {@code degraded}: another diagnosis, a server
-     * with a problem, or an alias that another cluster has; {@code healthy}. Downtimed servers do not count.
+     * with a problem, or an alias that another cluster has; {@code healthy}. Downtimed servers do not count,
+     * but a topology that a recovery left behind is never healthy.
      */
     public static String health(ClusterView cluster, Thresholds thresholds, Instant now) {
         Severity worst = cluster.diagnoses().stream()
@@ -105,7 +107,16 @@ public final class FleetClusterJson {
         boolean troubled = cluster.topology().members().stream()
                 .anyMatch(m -> !m.isDowntimedAt(now)
                         && !Condition.of(m, thresholds, now).problems().isEmpty());
-        return troubled || cluster.aliasDispute().isPresent() || worst == Severity.WARNING ? "degraded" : "healthy";
+        boolean isRemnant = cluster.leftBehind().isPresent()
+                || cluster.topology()
+                        .primary()
+                        .filter(primary -> !primary.isLastCheckValid())
+                        .flatMap(primary -> primary.downtimeAt(now))
+                        .filter(Downtime::isLostInRecovery)
+                        .isPresent();
+        return troubled || isRemnant || cluster.aliasDispute().isPresent() || worst == Severity.WARNING
+                ? "degraded"
+                : "healthy";
     }
 
     private static void writeDiagnosis(JsonGenerator json, Diagnosis diagnosis, Optional<String> refusal)

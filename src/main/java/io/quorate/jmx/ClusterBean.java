@@ -14,6 +14,7 @@ import io.quorate.service.port.Ports;
 import java.util.List;
 import java.util.Locale;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** Looks its cluster up by alias at each call, so it follows a failover. */
@@ -44,7 +45,7 @@ record ClusterBean(String alias, Ports ports, Supplier<Thresholds> thresholds, J
 
     @Override
     public int getServerCount() {
-        return cluster().size();
+        return getServers().size();
     }
 
     @Override
@@ -70,7 +71,13 @@ record ClusterBean(String alias, Ports ports, Supplier<Thresholds> thresholds, J
 
     @Override
     public List<ServerRow> getServers() {
-        return cluster().topology().members().stream().map(this::server).toList();
+        ClusterView cluster = cluster();
+        List<Member> leftBehind =
+                ClusterFigures.leftBehind(ports.readModel().view()).getOrDefault(cluster.name(), List.of());
+        return Stream.concat(
+                        cluster.topology().members().stream().map(member -> server(member, false)),
+                        leftBehind.stream().map(member -> server(member, true)))
+                .toList();
     }
 
     @Override
@@ -96,7 +103,7 @@ record ClusterBean(String alias, Ports ports, Supplier<Thresholds> thresholds, J
         operations.acknowledgeCluster(alias, comment);
     }
 
-    private ServerRow server(Member member) {
+    private ServerRow server(Member member, boolean isLeftBehind) {
         return new ServerRow(
                 member.key().toString(),
                 member.observation().above().map(Object::toString).orElse(null),
@@ -105,7 +112,8 @@ record ClusterBean(String alias, Ports ports, Supplier<Thresholds> thresholds, J
                 member.instance().map(Instance::isReadOnly).orElse(null),
                 member.isLastCheckValid() && member.isReplicating(),
                 ClusterFigures.lagSeconds(member).orElse(null),
-                member.isDowntimedAt(ports.clock().instant()));
+                member.isDowntimedAt(ports.clock().instant()),
+                isLeftBehind);
     }
 
     private static RecoveryRow recovery(RecoveryRecord recovery) {

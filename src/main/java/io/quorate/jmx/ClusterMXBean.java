@@ -6,7 +6,7 @@ import org.jspecify.annotations.Nullable;
 /** {@code io.quorate:type=Cluster,name=ALIAS}. Unknown values are null. */
 public interface ClusterMXBean {
 
-    /** One MySQL server. */
+    /** One MySQL server. A former primary or lost replica is {@code leftBehind} until it rejoins. */
     record ServerRow(
             String server,
             @Nullable String source,
@@ -15,7 +15,8 @@ public interface ClusterMXBean {
             @Nullable Boolean readOnly,
             boolean replicating,
             @Nullable Long lagSeconds,
-            boolean downtimed) {}
+            boolean downtimed,
+            boolean leftBehind) {}
 
     /** One current diagnosis. */
     record DiagnosisRow(String server, String code, String description) {}

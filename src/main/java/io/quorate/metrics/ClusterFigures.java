@@ -5,6 +5,8 @@ import io.quorate.model.RecoveryRecord;
 import io.quorate.readmodel.ClusterView;
 import io.quorate.readmodel.FleetView;
 import java.time.Instant;
+import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -16,8 +18,26 @@ public record ClusterFigures(ClusterView cluster) {
     /** Without former primaries and lost replicas, which the view lists as clusters of their own. */
     public static List<ClusterView> clusters(FleetView view) {
         return view.clusters().stream()
-                .filter(cluster -> cluster.leftBehind().isEmpty())
+                .filter(cluster -> owner(cluster, view).isEmpty())
                 .toList();
+    }
+
+    /** Former primaries, lost replicas and the servers below them, by the name of the cluster that they belong to. */
+    public static Map<String, List<Member>> leftBehind(FleetView view) {
+        Map<String, List<Member>> servers = new HashMap<>();
+        for (ClusterView part : view.clusters()) {
+            owner(part, view)
+                    .ifPresent(owner -> part.topology().members().stream()
+                            .filter(member -> owner.member(member.key()).isEmpty())
+                            .forEach(servers.computeIfAbsent(owner.name(), name -> new ArrayList<>())::add));
+        }
+        return servers;
+    }
+
+    private static Optional<ClusterView> owner(ClusterView part, FleetView view) {
+        return part.leftBehind()
+                .flatMap(status -> view.clusterOf(status.primary()))
+                .filter(owner -> owner.leftBehind().isEmpty());
     }
 
     /** Empty for an unreachable server, whose last reading says nothing about the present. */

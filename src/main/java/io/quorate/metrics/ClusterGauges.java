@@ -15,6 +15,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /** Sets the series of each cluster, labelled with its alias. */
 final class ClusterGauges {
@@ -32,6 +33,7 @@ final class ClusterGauges {
     void update(FleetView view, Map<String, ReadinessSummary> readiness, Instant now) {
         List<ClusterView> clusters = ClusterFigures.clusters(view);
         Map<String, List<RecoveryRecord>> recoveries = ClusterFigures.recoveries(view);
+        Map<String, List<Member>> leftBehind = ClusterFigures.leftBehind(view);
         Thresholds thresholds = settings.thresholds().get();
         gauges.set("clusters", "Known clusters.", clusters.size());
         gauges.set("servers", "Known servers.", view.keys().size());
@@ -42,13 +44,13 @@ final class ClusterGauges {
                     "0 healthy, 1 degraded, 2 failing.",
                     HEALTH.indexOf(FleetClusterJson.health(cluster, thresholds, now)),
                     labels);
-            servers(cluster, now, labels);
+            List<Member> left = leftBehind.getOrDefault(cluster.name(), List.of());
+            servers(cluster, left, now, labels);
             diagnoses(cluster);
             recoveries(recoveries.getOrDefault(cluster.name(), List.of()), labels);
             Optional.ofNullable(readiness.get(cluster.alias())).ifPresent(summary -> readiness(summary, labels));
             if (settings.isPerServer()) {
-                cluster.topology()
-                        .members()
+                Stream.concat(cluster.topology().members().stream(), left.stream())
                         .forEach(member -> server(
                                 member,
                                 "cluster",
@@ -59,15 +61,17 @@ final class ClusterGauges {
         }
     }
 
-    private void servers(ClusterView cluster, Instant now, String... labels) {
+    private void servers(ClusterView cluster, List<Member> leftBehind, Instant now, String... labels) {
         Optional<Member> primary = cluster.topology().primary();
         gauges.flag(
                 "cluster.primary.up",
                 "Whether the primary answered its last probe.",
                 primary.filter(Member::isLastCheckValid).isPresent(),
                 labels);
-        cluster.topology().members().stream()
-                .collect(Collectors.groupingBy(member -> state(member, now), Collectors.counting()))
+        Stream.concat(
+                        cluster.topology().members().stream().map(member -> state(member, now)),
+                        leftBehind.stream().map(member -> "left_behind"))
+                .collect(Collectors.groupingBy(state -> state, Collectors.counting()))
                 .forEach((state, count) -> gauges.set(
                         "cluster.servers", "Servers by state.", count, "cluster", cluster.alias(), "state", state));
         new ClusterFigures(cluster)

@@ -44,7 +44,7 @@ public final class NodeMetrics implements Telemetry {
         this.ports = ports;
         this.samples = samples;
         this.background = background;
-        samples.onBatch(() -> owner.execute(this::drained));
+        samples.onBatch(() -> owner.execute(this::onBatch));
         ports.readModel().subscribe(new NewEvents(ports.readModel(), this::onEvent));
     }
 
@@ -103,6 +103,14 @@ public final class NodeMetrics implements Telemetry {
     @Override
     public CompletionStage<Map<String, Long>> legacyValues() {
         return CompletableFuture.supplyAsync(() -> drained().legacyValues(), owner);
+    }
+
+    private void onBatch() {
+        boolean isFirstUse = registry == null;
+        Registry current = drained();
+        if (isFirstUse && settings.servesPrometheus()) {
+            current.warmUp();
+        }
     }
 
     private Registry drained() {

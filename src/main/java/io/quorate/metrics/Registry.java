@@ -2,6 +2,7 @@ package io.quorate.metrics;
 
 import io.micrometer.prometheusmetrics.PrometheusConfig;
 import io.micrometer.prometheusmetrics.PrometheusMeterRegistry;
+import io.quorate.api.v2.ReadinessDocument.ReadinessSummary;
 import io.quorate.readmodel.FleetView;
 import io.quorate.service.port.Ports;
 import java.nio.charset.StandardCharsets;
@@ -17,6 +18,7 @@ final class Registry {
     private final Ports ports;
     private final EventMeters events;
     private final NodeGauges node;
+    private final VoteMeters votes = new VoteMeters(meters, gauges);
     private final ClusterGauges clusters;
     private final ReadinessCache readiness;
     private final LegacyValues legacy;
@@ -38,8 +40,18 @@ final class Registry {
     byte[] scrape() {
         FleetView view = ports.readModel().view();
         Instant now = ports.clock().instant();
+        return render(view, readiness.byAlias(view, now), now);
+    }
+
+    /** Loads the exporter and registers the series. Readiness is left out: it would be stale by the first real scrape. */
+    void warmUp() {
+        render(ports.readModel().view(), Map.of(), ports.clock().instant());
+    }
+
+    private byte[] render(FleetView view, Map<String, ReadinessSummary> summaries, Instant now) {
         node.update();
-        clusters.update(view, readiness.byAlias(view, now), now);
+        votes.update(ports.recovery().foresight().nodes());
+        clusters.update(view, summaries, now);
         gauges.removeUnset();
         return meters.scrape().getBytes(StandardCharsets.UTF_8);
     }

@@ -66,7 +66,7 @@ public final class MetricsBench {
                     .toList();
             fleet.forEach(node.readModel::publish);
             Ports ports = ports(node);
-            for (boolean isPerServer : List.of(true, false)) {
+            for (boolean isPerServer : List.of(false, true)) {
                 Samples samples = new Samples();
                 NodeMetrics metrics = new NodeMetrics(
                         new MetricsSettings(
@@ -77,6 +77,7 @@ public final class MetricsBench {
                 HttpServer server =
                         TestNode.await(HttpServer.start(node.system, Settings.onLoopback(0), ports, metrics));
                 try (PlainHttp http = new PlainHttp(server.address(), Duration.ofSeconds(30))) {
+                    firstPolls(http, samples, fleet);
                     scrapeTime(http, isPerServer ? "with per-server series" : "default");
                     if (!isPerServer) {
                         cpu(http, samples, node.readModel, fleet, seconds);
@@ -114,6 +115,15 @@ public final class MetricsBench {
                 recovery,
                 node.ports.hostNames(),
                 InstantSource.system());
+    }
+
+    /** What precedes the first scrape of a running node: two probes of each server, and a health check. */
+    private static void firstPolls(PlainHttp http, Samples samples, List<Topology> fleet) throws IOException {
+        for (int poll = 0; poll < 2; poll++) {
+            fleet.forEach(cluster -> cluster.members().forEach(member -> samples.probed(member.observation())));
+            Waiting.pause(POLL);
+        }
+        http.get("/api/health");
     }
 
     private static void scrapeTime(PlainHttp http, String name) throws IOException {

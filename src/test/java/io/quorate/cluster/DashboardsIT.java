@@ -203,6 +203,14 @@ class DashboardsIT {
                 .anyMatch(node ->
                         node.get("/debug/metrics").orElseThrow().body().contains("\"recover.dead_master.success\":1"));
 
+        prometheus.awaitData(
+                "count(quorate_cluster_health) == 3 and sum(quorate_cluster_servers{cluster='shop', state='left_behind'}) == 3");
+        assertThat(jmx.get("Node", "ClusterCount")).isEqualTo(1);
+        assertThat((CompositeData[]) jmx.get(SHOP, "Servers"))
+                .filteredOn(server -> server.get("leftBehind").equals(true))
+                .extracting(server -> server.get("server"))
+                .containsExactly(servers.primary().key().toString());
+        console.awaitScreen("clusters 1 +servers 3", "Former primary");
         jmx.call("Node", "acknowledgeRecovery", awaitNotification("quorate.recovery.ended", "uid"), "reviewed");
         awaitOnEveryNode("/api/v2/fleet", body -> body.contains("reviewed"));
     }

@@ -71,6 +71,16 @@ class QuorumDetectionIT {
         cluster.await(
                 "the refutation is counted",
                 () -> cluster.get(0, "votes").path("refuted").asInt() > 0);
+        cluster.await(
+                "the refutation is exported",
+                () -> cluster.group()
+                        .node(0)
+                        .get("/metrics")
+                        .filter(answer -> answer.body().contains("quorate_votes{verdict=\"refuted\"} 1.0")
+                                && answer.body()
+                                        .lines()
+                                        .anyMatch(line -> line.matches("quorate_votes_refuted_total [1-9].*")))
+                        .isPresent());
         assertNoFailover(cluster);
     }
 

@@ -3,6 +3,8 @@ package io.quorate.jmx;
 import java.io.IOException;
 import java.rmi.NotBoundException;
 import java.rmi.registry.LocateRegistry;
+import java.rmi.server.RMIClientSocketFactory;
+import java.rmi.server.RMISocketFactory;
 import java.util.Map;
 import java.util.stream.Stream;
 import javax.management.JMException;
@@ -18,8 +20,15 @@ public final class JmxClient implements AutoCloseable {
     private final JMXConnector connector;
 
     public JmxClient(int port, String... credentials) throws IOException, NotBoundException {
+        this(RMISocketFactory.getDefaultSocketFactory(), port, credentials);
+    }
+
+    public JmxClient(RMIClientSocketFactory sockets, int port, String... credentials)
+            throws IOException, NotBoundException {
         connector = new RMIConnector(
-                (RMIServer) LocateRegistry.getRegistry("127.0.0.1", port).lookup("jmxrmi"), null);
+                (RMIServer)
+                        LocateRegistry.getRegistry("127.0.0.1", port, sockets).lookup("jmxrmi"),
+                null);
         connector.connect(credentials.length == 0 ? Map.of() : Map.of(JMXConnector.CREDENTIALS, credentials));
     }
 

@@ -7,13 +7,17 @@ import io.quorate.http.Settings;
 import io.quorate.http.TestNode;
 import io.quorate.http.server.HttpServer;
 import io.quorate.log.StoreQuota;
+import io.quorate.model.Downtime;
 import io.quorate.model.FailureSummary;
 import io.quorate.model.Observation;
 import io.quorate.model.ProbeFailure;
 import io.quorate.model.RecoveryKind;
 import io.quorate.model.RecoveryRecord;
+import io.quorate.model.ServerStatus;
+import io.quorate.readmodel.PastRecoveries;
 import io.quorate.readmodel.ProbeSample;
 import io.quorate.readmodel.SampleServers;
+import io.quorate.statemachine.NoteChange;
 import io.quorate.statemachine.RecoveryChange;
 import java.io.IOException;
 import java.net.InetAddress;
@@ -166,5 +170,45 @@ class NodeMetricsTest {
                         .contains("sys.n1.discoveries.attempt.count 1 77", "sys.n1.health.is_healthy.value 1 77");
             }
         }
+    }
+
+    private String replaceDb1() {
+        node.log.propose(new RecoveryChange.MigrateServerStatuses(TestNode.NOW));
+        String recovery = new PastRecoveries(node.log).recovered("db1", "db2");
+        node.log.propose(new NoteChange.BeginDowntime(new Downtime(
+                SampleServers.key("db1"),
+                "node1",
+                Downtime.LOST_IN_RECOVERY,
+                TestNode.NOW,
+                TestNode.NOW.plusSeconds(60))));
+        node.readModel.publish(
+                SampleServers.topology("db1:3306", SampleServers.failed(SampleServers.primary("db1", ""))));
+        node.readModel.publish(
+                SampleServers.topology("db2:3306", SampleServers.seen(SampleServers.primary("db2", "shop"))));
+        return recovery;
+    }
+
+    @Test
+    void countsAFormerPrimaryInItsCluster() {
+        replaceDb1();
+        assertThat(scrape(metrics(true, true)))
+                .contains(
+                        "quorate_cluster_servers{cluster=\"shop\",state=\"left_behind\"} 1.0",
+                        "quorate_server_up{cluster=\"shop\",server=\"db1:3306\"} 0.0")
+                .doesNotContain("cluster=\"db1:3306\"");
+    }
+
+    @Test
+    void aDeadFormerPrimaryIsNotHealthyAfterItsFenceIsReleased() {
+        node.log.propose(new RecoveryChange.SetServerStatus(
+                replaceDb1(), SampleServers.key("db1"), ServerStatus.Event.RELEASED, TestNode.NOW, "released"));
+        assertThat(scrape(metrics(true, false))).contains("quorate_cluster_health{cluster=\"db1:3306\"} 1.0");
+    }
+
+    @Test
+    void aFormerPrimaryStaysVisibleWhenItsClusterIsForgotten() {
+        replaceDb1();
+        node.readModel.withdraw("db2:3306");
+        assertThat(scrape(metrics(true, false))).contains("quorate_cluster_health{cluster=\"db1:3306\"} 1.0");
     }
 }

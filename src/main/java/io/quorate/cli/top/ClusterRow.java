@@ -32,6 +32,13 @@ record ClusterRow(
         return recovery.filter(latest -> !latest.hasNonNull("endedAt")).isPresent();
     }
 
+    /** Including those that were left behind. */
+    List<ClusterTree.Member> servers() {
+        return Stream.concat(Stream.of(tree), leftBehind.stream().map(ClusterTree::of))
+                .flatMap(part -> part.members().stream())
+                .toList();
+    }
+
     String readinessState() {
         return readiness.path("state").asText("unknown");
     }

@@ -31,10 +31,7 @@ final class FleetText {
         lines.add(String.join(
                 "  ",
                 "clusters " + rows.size(),
-                "servers "
-                        + rows.stream()
-                                .mapToInt(row -> row.tree().members().size())
-                                .sum(),
+                "servers " + rows.stream().mapToInt(row -> row.servers().size()).sum(),
                 count("failing", rows, row -> row.tree().health().equals("failing"), Tone.BAD),
                 count("degraded", rows, row -> row.tree().health().equals("degraded"), Tone.WARNING),
                 count("not ready", rows, row -> row.readinessState().equals("not_ready"), Tone.WARNING),
@@ -66,7 +63,8 @@ final class FleetText {
                 state(tree.health()),
                 state(row.isRecovering() ? "recovering" : row.readinessState()),
                 tree.primary().orElse("-"),
-                reachable.size() + "/" + tree.members().size(),
+                row.servers().stream().filter(ClusterTree.Member::isReachable).count() + "/"
+                        + row.servers().size(),
                 reachable.stream()
                         .filter(member -> member.source().isPresent())
                         .flatMap(member ->
@@ -90,7 +88,11 @@ final class FleetText {
                 .orElse(
                         row.readinessState().equals("not_ready")
                                 ? row.readiness().path("sentence").asText()
-                                : "");
+                                : row.leftBehind().stream()
+                                        .findFirst()
+                                        .map(part -> "not rejoined: "
+                                                + part.path("name").asText())
+                                        .orElse(""));
     }
 
     String state(String state) {

@@ -98,6 +98,7 @@ class FrameLayoutTest {
                 {"name": "old:3306", "members": [{"key": "old:3306"}], "leftBehind": {"primary": "a-db:3306"}}""");
 
         assertThat(aliases(after(fleet))).containsExactly("a");
+        assertThat(after(fleet).body().get(1)).contains("/2", "old:3306");
         assertThat(after(fleet, KeyType.Enter).body()).anyMatch(line -> line.startsWith("old:3306"));
     }
 

@@ -208,10 +208,10 @@ class OperatorJourneyIT {
     void changesServersFromTheActionsMenu() {
         discover();
         user.click(".open-cluster");
-        run(third, "stop-replica");
+        user.run(third.key(), "stop-replica");
         assertThat(third.replication().isRunning()).isFalse();
-        run(third, "start-replica");
-        run(third, "restart-replica");
+        user.run(third.key(), "start-replica");
+        user.run(third.key(), "restart-replica");
         assertThat(third.replication().isRunning()).isTrue();
         repairErrantTransactions();
         refuseAnOutdatedPlan();
@@ -231,7 +231,7 @@ class OperatorJourneyIT {
         user.choose(first.key(), "failover");
         user.fill("target", second.key().toString());
         user.submit();
-        confirm(first);
+        user.confirm(first.key());
         assertThat(second.isSeenReadOnly()).isFalse();
         recoverManually();
     }
@@ -254,9 +254,9 @@ class OperatorJourneyIT {
         user.sees(card(third), "errant");
         user.choose(third.key(), "inject-errant");
         user.submit();
-        confirm(third);
+        user.confirm(third.key());
         assertThat(first.queryOne("SELECT @@gtid_executed").orElse("")).contains(uuid);
-        run(third, "set-read-only");
+        user.run(third.key(), "set-read-only");
         assertThat(third.isSeenReadOnly()).isTrue();
     }
 
@@ -287,24 +287,12 @@ class OperatorJourneyIT {
         user.click(".page-head [data-command=recover]");
         user.sees(".plan", third.key().toString());
         user.inspect("recover");
-        confirm(second);
+        user.confirm(second.key());
         assertThat(third.isSeenReadOnly()).isFalse();
-    }
-
-    private void run(SandboxServer server, String command) {
-        user.choose(server.key(), command);
-        user.runPlan();
-        user.closeDialog();
     }
 
     private void confirm(SandboxServer server, String command) {
         user.choose(server.key(), command);
-        confirm(server);
-    }
-
-    private void confirm(SandboxServer subject) {
-        user.fill("confirmation", subject.key().toString());
-        user.runPlan();
-        user.closeDialog();
+        user.confirm(server.key());
     }
 }

@@ -90,6 +90,19 @@ public record WebUser(Browser browser) {
         click("dialog [data-command=" + command + "]");
     }
 
+    void run(Object server, String command) {
+        choose(server, command);
+        runPlan();
+        closeDialog();
+    }
+
+    /** Runs the open plan of a destructive action. */
+    void confirm(Object subject) {
+        fill("confirmation", subject.toString());
+        runPlan();
+        closeDialog();
+    }
+
     static String card(Object server) {
         return ".card[data-key='" + server + "']";
     }

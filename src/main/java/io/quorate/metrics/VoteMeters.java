@@ -1,0 +1,47 @@
+package io.quorate.metrics;
+
+import io.micrometer.core.instrument.FunctionCounter;
+import io.micrometer.core.instrument.MeterRegistry;
+import io.quorate.model.nodes.NodesReport;
+import io.quorate.model.nodes.Tally;
+
+/** The series of quorum-agreed detection and shared probing. Not thread-safe. */
+final class VoteMeters {
+
+    private final Gauges gauges;
+    private NodesReport report = NodesReport.NONE;
+
+    VoteMeters(MeterRegistry registry, Gauges gauges) {
+        this.gauges = gauges;
+        FunctionCounter.builder("quorate.votes.refuted", this, meters -> (double) meters.report.refuted())
+                .description("Failures that other nodes refuted while this node was leader.")
+                .register(registry);
+        FunctionCounter.builder("quorate.votes.timed.out", this, meters -> (double) meters.report.overdue())
+                .description("Votes that timed out while this node was leader.")
+                .register(registry);
+    }
+
+    void update(NodesReport latest) {
+        report = latest;
+        for (Tally.Verdict verdict : Tally.Verdict.values()) {
+            gauges.set(
+                    "votes",
+                    "The leader's current votes on unreachable sources.",
+                    report.tallies().stream()
+                            .filter(tally -> tally.verdict() == verdict)
+                            .count(),
+                    "verdict",
+                    Samples.label(verdict));
+        }
+        for (NodesReport.Entry entry : report.nodes()) {
+            if (entry.node().id().equals(report.self())) {
+                gauges.flag(
+                        "node.impaired",
+                        "Whether this node cannot reach most servers while others can.",
+                        entry.isImpaired());
+                entry.probedServers()
+                        .ifPresent(count -> gauges.set("node.probed.servers", "Servers assigned to this node.", count));
+            }
+        }
+    }
+}
