@@ -79,6 +79,17 @@ public record InstanceKey(String host, int port) implements Comparable<InstanceK
         return host.indexOf(':') >= 0 ? "[" + host + "]:" + port : toString();
     }
 
+    /** Written out because every map look-up calls it, and the generated method is slow until fully compiled. */
+    @Override
+    public boolean equals(Object other) {
+        return other instanceof InstanceKey key && port == key.port && host.equals(key.host);
+    }
+
+    @Override
+    public int hashCode() {
+        return 31 * host.hashCode() + port;
+    }
+
     /** By host, then by port. */
     @Override
     public int compareTo(InstanceKey other) {

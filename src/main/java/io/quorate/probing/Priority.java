@@ -8,6 +8,8 @@ enum Priority {
     REQUESTED,
     /** Pings and regular probes of healthy sources. */
     SOURCE,
+    /** Repetitions of requested calls, which go on for as long as a failure lasts. */
+    REPEATED,
     /** Further attempts to reach a source that has timed out. */
     SILENT_SOURCE,
     /** Requested probes of such a source's replicas, which may well be silent too. */
@@ -21,11 +23,11 @@ enum Priority {
 
     /** Whether fewer such calls start while the node is short of CPU time. */
     boolean isPaced() {
-        return compareTo(SILENT_SOURCE) >= 0;
+        return compareTo(REPEATED) >= 0;
     }
 
     /** Whether a replica's hung probe gives up its thread to calls that wait. */
     boolean yieldsThread() {
-        return this == REQUESTED || this == EVIDENCE || this == ROUTINE;
+        return this == REQUESTED || this == REPEATED || this == EVIDENCE || this == ROUTINE;
     }
 }

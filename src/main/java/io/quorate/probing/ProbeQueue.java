@@ -169,7 +169,7 @@ public final class ProbeQueue {
             case IMMEDIATE -> Integer.MAX_VALUE;
             case REQUESTED, SOURCE, SILENT_SOURCE, EVIDENCE -> CONCURRENCY;
             case ROUTINE -> limits.concurrency();
-            case RETRY -> RETRY_CONCURRENCY;
+            case REPEATED, RETRY -> RETRY_CONCURRENCY;
             case DEAD -> limits.deadConcurrency() > 0 ? limits.deadConcurrency() : RETRY_CONCURRENCY;
         };
     }

@@ -39,6 +39,9 @@ public final class Prober extends AbstractBehavior<Prober.Command> {
     /** Lets a dying server close its port, and its replicas notice. */
     private static final Duration AFTER_DISCONNECT = Duration.ofMillis(30);
 
+    /** Enough to confirm a crash. */
+    private static final int PROMPT_CALLS = 3;
+
     private static final Duration BETWEEN_KNOCKS = Duration.ofMillis(200);
 
     /** What a prober is told. */
@@ -107,6 +110,9 @@ public final class Prober extends AbstractBehavior<Prober.Command> {
 
     /** How many of the waiting requests are older than the running probe. */
     private int answerable;
+
+    /** Calls in a row that were requested or that failed. */
+    private int repeats;
 
     private boolean isDisconnected;
     private boolean isReportedOverdue;
@@ -200,6 +206,11 @@ public final class Prober extends AbstractBehavior<Prober.Command> {
         Phase before = phase;
         phase = Phase.RESTING;
         isDisconnected = false;
+        repeats = ended.result().failure().isPresent()
+                        || (before == Phase.PROBING
+                                && peers.isInDemand(ended.result().began()))
+                ? repeats + 1
+                : 0;
         return before == Phase.PROBING ? onProbeEnded(ended.result()) : onPulseEnded(ended.result());
     }
 
@@ -372,20 +383,19 @@ public final class Prober extends AbstractBehavior<Prober.Command> {
         }
         boolean isRequested =
                 isDisconnected || peers.isInDemand(services.clock().instant());
+        Priority requested = repeats < PROMPT_CALLS ? Priority.REQUESTED : Priority.REPEATED;
         boolean isSilent = Sources.hasTimedOut(state.observation());
         if (state.isPulsed()) {
             if (isSilent) {
                 return Priority.SILENT_SOURCE;
             }
-            return isRequested || state.isFailing() ? Priority.REQUESTED : Priority.SOURCE;
+            return isRequested || state.isFailing() ? requested : Priority.SOURCE;
         }
         if (hasYielded || (isRequested && isSilent)) {
             return Priority.RETRY;
         }
         if (isRequested) {
-            return state.observation().above().filter(sources::isSilent).isPresent()
-                    ? Priority.EVIDENCE
-                    : Priority.REQUESTED;
+            return state.observation().above().filter(sources::isSilent).isPresent() ? Priority.EVIDENCE : requested;
         }
         return state.isFailing() ? Priority.DEAD : Priority.ROUTINE;
     }
@@ -403,8 +413,11 @@ public final class Prober extends AbstractBehavior<Prober.Command> {
     private Behavior<Command> armPulse() {
         if (isEager()) {
             Settings settings = settings();
-            boolean isBudgeted = !state.isFailing() && !state.isAwaited() && !isDisconnected;
-            Duration period = isBudgeted ? settings.pingPeriod(sources.count()) : settings.pulsePeriod();
+            boolean isBudgeted =
+                    !state.isAwaited() && !isDisconnected && (!state.isFailing() || state.failures() >= PROMPT_CALLS);
+            Duration period = isBudgeted
+                    ? settings.pingPeriod(state.isFailing() ? sources.failing() : sources.count())
+                    : settings.pulsePeriod();
             timers.startSingleTimer(PulseDue.INSTANCE, period);
             if (!period.equals(settings.pulsePeriod())) {
                 calls.onDisconnect(() -> self.tell(Disconnected.INSTANCE));

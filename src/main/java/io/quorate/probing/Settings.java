@@ -61,7 +61,7 @@ public record Settings(
         this(pollPeriod, pulsePeriod, pulseTimeout, probeTimeout, eagerRetries, Limits.DEFAULT);
     }
 
-    /** The ping interval of a healthy source when so many share the budget. */
+    /** The ping interval of a source when so many share the budget. */
     Duration pingPeriod(int sources) {
         long budgeted = limits.pingsPerSecond() == 0
                 ? 0

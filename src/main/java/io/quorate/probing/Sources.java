@@ -3,28 +3,29 @@ package io.quorate.probing;
 import io.quorate.model.InstanceKey;
 import io.quorate.model.Observation;
 import io.quorate.model.ProbeFailure;
+import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 
 /** The servers that have replicas, shared by all probers. Thread-safe. */
 final class Sources {
     private final Set<InstanceKey> all = ConcurrentHashMap.newKeySet();
-    private final Set<InstanceKey> silent = ConcurrentHashMap.newKeySet();
+    private final Map<InstanceKey, ProbeFailure.Kind> failures = new ConcurrentHashMap<>();
 
     void set(InstanceKey server, boolean isSource) {
         if (isSource) {
             all.add(server);
         } else {
             all.remove(server);
-            silent.remove(server);
+            failures.remove(server);
         }
     }
 
     void observed(Observation seen) {
-        if (hasTimedOut(seen) && all.contains(seen.key())) {
-            silent.add(seen.key());
+        if (seen.failure().isPresent() && all.contains(seen.key())) {
+            failures.put(seen.key(), seen.failure().get().kind());
         } else {
-            silent.remove(seen.key());
+            failures.remove(seen.key());
         }
     }
 
@@ -39,10 +40,14 @@ final class Sources {
     }
 
     boolean isSilent(InstanceKey server) {
-        return silent.contains(server);
+        return failures.get(server) == ProbeFailure.Kind.TIMEOUT;
     }
 
     int count() {
         return all.size();
+    }
+
+    int failing() {
+        return failures.size();
     }
 }

@@ -9,6 +9,7 @@ import io.quorate.recovery.run.RecoveryServices;
 import io.quorate.supervision.peers.Agreement;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.concurrent.Executor;
 import java.util.function.Supplier;
 
 /**
@@ -21,6 +22,7 @@ import java.util.function.Supplier;
  * @param changelogRetention gives how long changes of diagnoses are kept ({@code UnseenInstanceForgetHours})
  * @param startedAt when this process began to probe: older observations are no evidence
  * @param agreement collects the other nodes' votes on failures
+ * @param background runs tasks behind more urgent work of the supervisors
  */
 public record Environment(
         ActorRef<Fleet.Command> fleet,
@@ -29,7 +31,8 @@ public record Environment(
         RecoveryServices recovery,
         Supplier<Duration> changelogRetention,
         Instant startedAt,
-        Agreement agreement) {
+        Agreement agreement,
+        Executor background) {
 
     /** The settings that hold for a cluster now. */
     ClusterPolicy policy(String clusterName) {

@@ -10,6 +10,7 @@ import akka.actor.typed.javadsl.Receive;
 import akka.actor.typed.javadsl.TimerScheduler;
 import io.quorate.analysis.AnalysisChangelog;
 import io.quorate.analysis.AnalysisMemory;
+import io.quorate.analysis.AnalysisSettings;
 import io.quorate.analysis.Analyzer;
 import io.quorate.analysis.Diagnosis;
 import io.quorate.analysis.DiagnosisCode;
@@ -19,6 +20,7 @@ import io.quorate.model.Annotations;
 import io.quorate.model.InstanceKey;
 import io.quorate.model.Member;
 import io.quorate.model.Observation;
+import io.quorate.model.ProbeFailure;
 import io.quorate.model.RecoveryRecord;
 import io.quorate.model.Topology;
 import io.quorate.model.WriteTrial;
@@ -29,12 +31,15 @@ import io.quorate.supervision.peers.ClusterVotes;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Comparator;
+import java.util.EnumSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.concurrent.Executor;
 import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Holds the topology of one replication cluster. Whatever is seen of it is put into the topology, which is then
@@ -91,6 +96,12 @@ public final class Supervisor extends AbstractBehavior<Supervisor.Command> {
         INSTANCE
     }
 
+    /** Queued behind other changes, so that one review serves all of them. */
+    private enum QueuedReview implements Command {
+        PROMPT,
+        DEFERRED
+    }
+
     private enum TidyUp implements Command {
         INSTANCE
     }
@@ -113,7 +124,11 @@ public final class Supervisor extends AbstractBehavior<Supervisor.Command> {
     private AnalysisMemory memory;
     private AnalysisChangelog changelog = AnalysisChangelog.EMPTY;
     private Topology topology;
-    private List<Diagnosis> published = List.of();
+
+    /** The settings of the last review, if it found no problem. */
+    private @Nullable AnalysisSettings healthyBy;
+
+    private final Set<QueuedReview> queued = EnumSet.noneOf(QueuedReview.class);
     private Instant commandsPendingUntil = Instant.MIN;
 
     private Supervisor(
@@ -146,6 +161,7 @@ public final class Supervisor extends AbstractBehavior<Supervisor.Command> {
     public Receive<Command> createReceive() {
         return newReceiveBuilder()
                 .onMessage(Seen.class, this::onSeen)
+                .onMessage(QueuedReview.class, this::onQueuedReview)
                 .onMessage(Written.class, this::onWritten)
                 .onMessage(Reconnected.class, this::onReconnected)
                 .onMessage(Left.class, this::onLeft)
@@ -165,7 +181,10 @@ public final class Supervisor extends AbstractBehavior<Supervisor.Command> {
     private Behavior<Command> onSeen(Seen seen) {
         observations.put(seen.observation().key(), seen.observation());
         rearrange();
-        seen.replyTo().ifPresent(replyTo -> replyTo.tell(seen.observation()));
+        seen.replyTo().ifPresent(replyTo -> {
+            review();
+            replyTo.tell(seen.observation());
+        });
         return this;
     }
 
@@ -197,32 +216,19 @@ public final class Supervisor extends AbstractBehavior<Supervisor.Command> {
 
     private Behavior<Command> onLookAgain() {
         crew.finishInterrupted(now());
-        if (!observations.isEmpty()) {
-            Instant now = now();
-            List<Diagnosis> diagnoses = analyze(now);
-            if (!isUnchanged(diagnoses, now)) {
-                review(diagnoses, now);
-            }
+        if (!observations.isEmpty() && !isUnchanged(now())) {
+            requestReview();
         }
         return this;
     }
 
-    /** Whether a healthy cluster is as last published, and has no state that changes with time alone. */
-    private boolean isUnchanged(List<Diagnosis> diagnoses, Instant now) {
-        if (!desk.isIdle() || !crew.isIdle() || diagnoses.size() != published.size()) {
+    /** Whether a healthy cluster is as last reviewed, and has no state that changes with time alone. */
+    private boolean isUnchanged(Instant now) {
+        AnalysisSettings settings = environment.policy(name).analysis();
+        if (!desk.isIdle() || !crew.isIdle() || !settings.equals(healthyBy)) {
             return false;
         }
-        for (int i = 0; i < diagnoses.size(); i++) {
-            Diagnosis before = published.get(i);
-            Diagnosis after = diagnoses.get(i);
-            if (before.code() != DiagnosisCode.NO_PROBLEM
-                    || after.code() != DiagnosisCode.NO_PROBLEM
-                    || !before.key().equals(after.key())
-                    || !before.warnings().equals(after.warnings())) {
-                return false;
-            }
-        }
-        Duration poll = environment.policy(name).analysis().pollPeriod();
+        Duration poll = settings.pollPeriod();
         return topology.members().stream()
                 .allMatch(member -> isSteady(member) && member.observation().isCheckedWithin(poll, now));
     }
@@ -267,20 +273,49 @@ public final class Supervisor extends AbstractBehavior<Supervisor.Command> {
                 topology,
                 ClusterContexts.of(
                         topology, state, key -> environment.readModel().places().member(key)));
-        review();
+        requestReview();
+    }
+
+    /** A large outage makes hundreds of clusters ask for several reviews a second. They must not delay one that can act. */
+    private void requestReview() {
+        ActorRef<Command> self = getContext().getSelf();
+        QueuedReview review = isWaitingOnSilence() ? QueuedReview.DEFERRED : QueuedReview.PROMPT;
+        if (queued.add(review)) {
+            Executor via = review == QueuedReview.DEFERRED ? environment.background() : Runnable::run;
+            via.execute(() -> self.tell(review));
+        }
+    }
+
+    /** Whether a source has timed out, and no server of the cluster has answered since. */
+    private boolean isWaitingOnSilence() {
+        Instant lastAnswer = Instant.MIN;
+        Instant silentSince = Instant.MIN;
+        for (Observation seen : observations.values()) {
+            boolean isSilent = seen.failure()
+                    .filter(failure -> failure.kind() == ProbeFailure.Kind.TIMEOUT)
+                    .isPresent();
+            if (!isSilent) {
+                lastAnswer = seen.lastChecked().filter(lastAnswer::isBefore).orElse(lastAnswer);
+            } else if (!topology.replicasOf(seen.key()).isEmpty()) {
+                silentSince = seen.failingSince().orElse(silentSince);
+            }
+        }
+        return silentSince.isAfter(lastAnswer);
+    }
+
+    private Behavior<Command> onQueuedReview(QueuedReview review) {
+        queued.remove(review);
+        if (!observations.isEmpty()) {
+            review();
+        }
+        return this;
     }
 
     private void review() {
         Instant now = now();
-        review(analyze(now), now);
-    }
-
-    private List<Diagnosis> analyze(Instant now) {
-        return Analyzer.analyze(topology, environment.policy(name).analysis(), memory, now);
-    }
-
-    private void review(List<Diagnosis> diagnoses, Instant now) {
-        published = diagnoses;
+        AnalysisSettings settings = environment.policy(name).analysis();
+        List<Diagnosis> diagnoses = Analyzer.analyze(topology, settings, memory, now);
+        healthyBy = diagnoses.stream().allMatch(d -> d.code() == DiagnosisCode.NO_PROBLEM) ? settings : null;
         votes.update(topology, diagnoses);
         changelog = changelog.after(topology, diagnoses, now);
         Map<InstanceKey, String> objections = desk.objections();

@@ -175,7 +175,8 @@ class SupervisorTest {
                         with,
                         () -> Duration.ofDays(1),
                         clock.instant().minusSeconds(600),
-                        agreement)));
+                        agreement,
+                        Runnable::run)));
     }
 
     @Test
@@ -290,6 +291,7 @@ class SupervisorTest {
         TestProbe<Observation> asker = KIT.createTestProbe();
         faults.set(1);
         supervisor.tell(new Supervisor.Seen(seen, Optional.empty()));
+        Awaitility.await().atMost(Duration.ofMinutes(1)).until(() -> faults.get() == 0);
         supervisor.tell(new Supervisor.Seen(seen, Optional.of(asker.getRef())));
         assertThat(asker.receiveMessage()).isEqualTo(seen);
         assertThat(faults).hasValue(0);

@@ -10,6 +10,7 @@ import io.quorate.app.log.LogProvider;
 import io.quorate.app.process.NodeIdentity;
 import io.quorate.audit.Audit;
 import io.quorate.concurrent.PeriodicTask;
+import io.quorate.concurrent.YieldingExecutor;
 import io.quorate.config.Configuration;
 import io.quorate.config.CredentialSets;
 import io.quorate.config.LiveConfiguration;
@@ -306,7 +307,8 @@ final class Watch {
                 surroundings,
                 live.part(c -> c.duration(DiscoveryKeys.UNSEEN_INSTANCE_FORGET_HOURS)),
                 clock.instant(),
-                wiring.peers().agreement());
+                wiring.peers().agreement(),
+                new YieldingExecutor(executor("quorate.supervision")));
         ActorRef<Supervisors.Command> started = context.spawn(
                 Supervisors.create(
                         log,

@@ -298,7 +298,7 @@ public final class ProbeScript {
         for (ProbeQuery part : ProbeQuery.values()) {
             List<Row> rows = answers.get(part);
             if (part.isSeldom() && rows != null) {
-                seldomAnswers.put(part, rows);
+                seldomAnswers.put(part, part == ProbeQuery.VARIABLE_NAMES ? List.of() : rows);
             }
         }
         countRefusals(answers.getOrDefault(ProbeQuery.REFUSALS, List.of()));

@@ -59,17 +59,20 @@ final class Variables {
     /** Looked up once: they change with a restart only. */
     private static final List<String> DOORS = List.of("admin_address", "admin_port", "extra_port");
 
+    private static final String NAMES = Stream.concat(USED.stream(), DOORS.stream())
+            .collect(Collectors.joining("', '", "SHOW GLOBAL VARIABLES WHERE Variable_name IN ('", "')"));
+
     private Variables() {}
 
     /** Brings the names of those that the server has, in its first column; long values are cut off here. */
     static String namesStatement() {
-        return Stream.concat(USED.stream(), DOORS.stream())
-                .collect(Collectors.joining("', '", "SHOW GLOBAL VARIABLES WHERE Variable_name IN ('", "')"));
+        return NAMES;
     }
 
     static Set<String> names(List<Row> rows) {
         Set<String> names = new TreeSet<>();
-        rows.forEach(row -> row.first().ifPresent(name -> names.add(name.toLowerCase(Locale.ROOT))));
+        rows.forEach(row -> row.first()
+                .ifPresent(name -> names.add(name.toLowerCase(Locale.ROOT).intern())));
         return names;
     }
 
@@ -82,6 +85,7 @@ final class Variables {
                 items.add("@@global." + name + " AS " + name);
             }
         }
-        return "SELECT " + String.join(", ", items);
+        // Kept for each server, and the same for most.
+        return ("SELECT " + String.join(", ", items)).intern();
     }
 }

@@ -30,7 +30,10 @@ public final class Lookout implements AutoCloseable {
     private final ServerGateway line;
     private final Executor blocking;
     private CompletableFuture<Boolean> request = CompletableFuture.completedFuture(false);
-    private long askedAt;
+    private volatile long askedAt;
+
+    /** A request that waits for a thread says nothing about the server. */
+    private volatile boolean isQueued;
 
     /** @param line used by nobody else; closed with this */
     Lookout(ServerGateway line, Executor blocking) {
@@ -56,7 +59,11 @@ public final class Lookout implements AutoCloseable {
                 ? CompletableFuture.completedFuture(false)
                 : current.copy().completeOnTimeout(false, limit.toMillis(), TimeUnit.MILLISECONDS);
         return waited.thenCompose(answered -> {
-            Duration more = line.silence().map(REPLY_LIMIT::minus).orElse(Duration.ZERO);
+            Duration more = isQueued
+                    ? PATIENCE
+                    : line.silence()
+                            .map(REPLY_LIMIT::minus)
+                            .orElseGet(() -> PATIENCE.minusNanos(System.nanoTime() - askedAt));
             return current.isDone() || more.toMillis() <= 0
                     ? CompletableFuture.completedFuture(current.getNow(false))
                     : await(current, more);
@@ -67,6 +74,7 @@ public final class Lookout implements AutoCloseable {
     public synchronized void ask() {
         if (request.isDone()) {
             askedAt = System.nanoTime();
+            isQueued = true;
             try {
                 request = CompletableFuture.supplyAsync(this::answers, blocking);
             } catch (RejectedExecutionException nodeStops) {
@@ -76,6 +84,8 @@ public final class Lookout implements AutoCloseable {
     }
 
     private boolean answers() {
+        askedAt = System.nanoTime();
+        isQueued = false;
         try {
             line.ping(REQUEST_LIMIT);
             return true;

@@ -1,0 +1,22 @@
+package io.quorate.recovery.run;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.quorate.mysql.ServerGateway;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.Test;
+
+class QueuedLookoutTest {
+    @Test
+    void aPingThatWaitsForAThreadDoesNotCountAsUnanswered() {
+        ServerGateway alive = (ServerGateway) java.lang.reflect.Proxy.newProxyInstance(
+                getClass().getClassLoader(),
+                new Class<?>[] {ServerGateway.class},
+                (proxy, method, arguments) -> Optional.empty());
+        Lookout lookout = new Lookout(alive, CompletableFuture.delayedExecutor(700, TimeUnit.MILLISECONDS));
+
+        assertThat(lookout.look().toCompletableFuture().join()).isTrue();
+    }
+}
