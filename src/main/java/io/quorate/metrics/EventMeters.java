@@ -11,6 +11,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Supplier;
 import java.util.stream.IntStream;
 
 /** Records samples in the registry. Not thread-safe. */
@@ -24,12 +25,12 @@ final class EventMeters {
     private record Series(EventMeter meter, List<String> labels) {}
 
     private final MeterRegistry registry;
-    private final long pollNanos;
+    private final Supplier<Duration> pollPeriod;
     private final Map<Series, Meter> meters = new HashMap<>();
 
-    EventMeters(MeterRegistry registry, Duration pollPeriod) {
+    EventMeters(MeterRegistry registry, Supplier<Duration> pollPeriod) {
         this.registry = registry;
-        this.pollNanos = pollPeriod.toNanos();
+        this.pollPeriod = pollPeriod;
         // Prometheus sees no increase in a series that first appears with the value 1.
         meter(EventMeter.SLOW_PROBE, List.of());
         meter(EventMeter.LEADER_CHANGE, List.of());
@@ -47,7 +48,8 @@ final class EventMeters {
         } else {
             ((Counter) meter).increment();
         }
-        if (sample.meter() == EventMeter.PROBE && sample.nanos() > pollNanos) {
+        if (sample.meter() == EventMeter.PROBE
+                && sample.nanos() > pollPeriod.get().toNanos()) {
             record(new Samples.Sample(EventMeter.SLOW_PROBE, 0, List.of()));
         }
     }

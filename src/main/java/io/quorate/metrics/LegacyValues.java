@@ -16,6 +16,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.function.Supplier;
 import java.util.stream.Collectors;
 
 /** The metrics under orchestrator's names. Not thread-safe. */
@@ -63,11 +64,11 @@ final class LegacyValues {
 
     private final Ports ports;
     private final EventMeters events;
-    private final Duration pollPeriod;
+    private final Supplier<Duration> pollPeriod;
     private Set<AnalysisChangelog.Entry> counted = Set.of();
     private long analysisChanges;
 
-    LegacyValues(Ports ports, EventMeters events, Duration pollPeriod) {
+    LegacyValues(Ports ports, EventMeters events, Supplier<Duration> pollPeriod) {
         this.ports = ports;
         this.events = events;
         this.pollPeriod = pollPeriod;
@@ -101,7 +102,7 @@ final class LegacyValues {
         values.put(
                 "discoveries.recent_count",
                 servers.stream()
-                        .filter(server -> server.isCheckedWithin(pollPeriod, now))
+                        .filter(server -> server.isCheckedWithin(pollPeriod.get(), now))
                         .count());
         values.put(
                 "discoveries.dead_instances",

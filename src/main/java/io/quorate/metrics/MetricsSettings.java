@@ -12,8 +12,9 @@ import java.util.function.Supplier;
  * @param thresholds can change with a reload
  */
 public record MetricsSettings(
-        boolean servesPrometheus,
-        boolean isPerServer,
-        Duration pollPeriod,
-        StoreQuota quota,
-        Supplier<Thresholds> thresholds) {}
+        boolean servesPrometheus, boolean isPerServer, StoreQuota quota, Supplier<Thresholds> thresholds) {
+
+    Duration pollPeriod() {
+        return thresholds.get().pollPeriod();
+    }
+}

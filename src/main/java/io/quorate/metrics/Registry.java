@@ -25,11 +25,11 @@ final class Registry {
 
     Registry(MetricsSettings settings, Ports ports, Executor background) {
         this.ports = ports;
-        this.events = new EventMeters(meters, settings.pollPeriod());
+        this.events = new EventMeters(meters, settings::pollPeriod);
         this.node = new NodeGauges(gauges, ports, settings.quota());
         this.clusters = new ClusterGauges(gauges, settings);
         this.readiness = new ReadinessCache(ports, background);
-        this.legacy = new LegacyValues(ports, events, settings.pollPeriod());
+        this.legacy = new LegacyValues(ports, events, settings::pollPeriod);
         JvmMeters.bindTo(meters);
     }
 

@@ -10,7 +10,6 @@ public final class DiscoveryKeys {
 
     public static final Key<Integer> INSTANCE_POLL_SECONDS = AREA.count("InstancePollSeconds", 5)
             .atLeast(1)
-            .restart()
             .says("Interval of full probes of each server. Pings (`PulseMilliseconds`) detect failed"
                     + " sources sooner.");
     public static final Key<Integer> REASONABLE_INSTANCE_CHECK_SECONDS = AREA.count("ReasonableInstanceCheckSeconds", 1)
@@ -72,7 +71,6 @@ public final class DiscoveryKeys {
     public static final Key<Integer> DEAD_INSTANCE_DISCOVERY_MAX_CONCURRENCY = AREA.count(
                     "DeadInstanceDiscoveryMaxConcurrency", 0)
             .from(Origin.PERCONA)
-            .restart()
             .says("Maximum concurrent scheduled probes of unreachable servers, except sources and fenced"
                     + " servers; 0 = no separate limit.");
     public static final Key<Boolean> DEAD_INSTANCE_DISCOVERY_LOGS_ENABLED = AREA.flag(

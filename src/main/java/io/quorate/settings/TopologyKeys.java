@@ -70,13 +70,11 @@ public final class TopologyKeys {
             .says("Timeout of a whole probe, after the login. 0 = `MySQLConnectTimeoutSeconds` +"
                     + " `MySQLDiscoveryReadTimeoutSeconds` + 2.");
     public static final Key<Integer> PULSE_MILLISECONDS = AREA.count("PulseMilliseconds", 100)
-            .restart()
             .between(10, 60_000)
             .from(Origin.QUORATE)
             .says("Ping interval for primaries, intermediate sources and fenced servers. A shorter"
                     + " interval detects failures sooner and sends more packets.");
     public static final Key<Integer> PULSE_TIMEOUT_MILLISECONDS = AREA.count("PulseTimeoutMilliseconds", 400)
-            .restart()
             .between(10, 60_000)
             .from(Origin.QUORATE)
             .says("Ping [timeout](../monitoring.md), per reply. A missed ping triggers probes of the"

@@ -215,9 +215,7 @@ final class RecoveryDesk {
             return obstacle;
         }
         if (kind.isEmpty()) {
-            command.replyTo()
-                    .tell(new Ended.NotAttempted(
-                            uid, "Recovery not attempted: " + diagnosis.key() + ": " + diagnosis.description()));
+            command.replyTo().tell(new Ended.NotAttempted(uid, diagnosis.key() + ": " + diagnosis.description()));
         } else if (isBusy(diagnosis.key(), kind)) {
             command.replyTo().tell(new Ended.NotAttempted(uid, "a recovery of " + diagnosis.key() + " is running"));
         } else {

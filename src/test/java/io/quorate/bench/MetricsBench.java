@@ -70,7 +70,7 @@ public final class MetricsBench {
                 Samples samples = new Samples();
                 NodeMetrics metrics = new NodeMetrics(
                         new MetricsSettings(
-                                true, isPerServer, POLL, StoreQuota.configured(0), Settings.onLoopback(0)::thresholds),
+                                true, isPerServer, StoreQuota.configured(0), Settings.onLoopback(0)::thresholds),
                         ports,
                         samples,
                         background);

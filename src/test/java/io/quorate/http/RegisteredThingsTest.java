@@ -98,7 +98,8 @@ class RegisteredThingsTest {
         assertThat(details("heuristic-cluster-pool-lag/shop")).isEqualTo("0");
         assertThat(details("heuristic-cluster-pool-lag/shop/readers")).isEqualTo("0");
         assertThat(error("heuristic-cluster-pool-lag/shop/writers"))
-                .isEqualTo("No instances of a pool in cluster db1:3306 and pool writers whose lag is known");
+                .isEqualTo(
+                        "No instances found in GetInstancesMaxLag: no pool member in cluster db1:3306 and pool writers whose lag is known");
         node.get("/api/submit-pool-instances/broken?instances=pay2");
         assertThat(error("heuristic-cluster-pool-lag/pay1:3306/broken")).endsWith("whose lag is known");
     }

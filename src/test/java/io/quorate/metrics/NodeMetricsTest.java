@@ -46,11 +46,7 @@ class NodeMetricsTest {
     private NodeMetrics metrics(boolean servesPrometheus, boolean isPerServer) {
         return new NodeMetrics(
                 new MetricsSettings(
-                        servesPrometheus,
-                        isPerServer,
-                        Duration.ofSeconds(5),
-                        new StoreQuota(1000),
-                        Settings.onLoopback(0)::thresholds),
+                        servesPrometheus, isPerServer, new StoreQuota(1000), Settings.onLoopback(0)::thresholds),
                 node.ports,
                 samples,
                 Runnable::run);

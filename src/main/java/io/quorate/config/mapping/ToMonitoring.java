@@ -8,7 +8,6 @@ import io.quorate.log.StoreQuota;
 import io.quorate.metrics.GraphiteExport;
 import io.quorate.metrics.MetricsSettings;
 import io.quorate.model.Thresholds;
-import io.quorate.settings.DiscoveryKeys;
 import io.quorate.settings.ProcessKeys;
 import io.quorate.settings.RaftKeys;
 import java.time.Duration;
@@ -26,7 +25,6 @@ public final class ToMonitoring {
         return new MetricsSettings(
                 c.get(ProcessKeys.PROMETHEUS_ENABLED),
                 c.get(ProcessKeys.PROMETHEUS_PER_SERVER),
-                c.duration(DiscoveryKeys.INSTANCE_POLL_SECONDS),
                 StoreQuota.configured(c.get(RaftKeys.STORE_QUOTA_MEGABYTES)),
                 thresholds);
     }

@@ -8,8 +8,10 @@ import io.quorate.app.LocalNode;
 import io.quorate.model.Member;
 import io.quorate.sandbox.Sandbox;
 import io.quorate.sandbox.SandboxServer;
+import io.quorate.sandbox.SandboxTopology;
 import io.quorate.sandbox.ServerDistribution;
 import io.quorate.sandbox.ServerSpec;
+import io.quorate.sandbox.TestServers;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
@@ -38,7 +40,7 @@ class ReloadIT {
                         "another",
                         "RecoverMasterClusterFilters",
                         List.of("alias=nobody"),
-                        "InstancePollSeconds",
+                        "DiscoveryMaxConcurrency",
                         7));
                 assertThat(node.operator()
                                 .command("reload-configuration")
@@ -46,7 +48,7 @@ class ReloadIT {
                                 .asText())
                         .isEqualTo(
                                 "Configuration reloaded; now active: MySQLTopologyPassword, RecoverMasterClusterFilters;"
-                                        + " after a restart: InstancePollSeconds");
+                                        + " after a restart: DiscoveryMaxConcurrency");
                 awaitAnswers(node, server, true);
                 assertThat(filters(node)).isEqualTo("alias=nobody");
 
@@ -59,6 +61,36 @@ class ReloadIT {
                                                 && message.contains("RecoverMasterClusterFilters")));
                 assertThat(filters(node)).isEqualTo("alias=nobody");
             }
+        }
+    }
+
+    @Test
+    void probeSettingsApplyWithoutARestart() throws IOException {
+        try (SandboxTopology servers = TestServers.topology(SERVER).replicas(1).start();
+                LocalNode node =
+                        LocalNode.watching(List.of(servers.primary().key()), Map.of("InstancePollSeconds", 3600))) {
+            SandboxServer replica = servers.replicas().get(0);
+            servers.primary().execute("CREATE DATABASE reloaded", "GRANT ALL ON reloaded.* TO quorate@'%'");
+            awaitAnswers(node, replica, true);
+
+            node.edit(Map.of(
+                    "InstancePollSeconds",
+                    1,
+                    "DetectDataCenterQuery",
+                    "SELECT IF(COUNT(*), 'east', '') FROM information_schema.tables WHERE table_schema = 'reloaded'",
+                    "WriteProbeSeconds",
+                    1,
+                    "WriteProbeTable",
+                    "reloaded.probe"));
+            node.reload();
+
+            await("the write probe has created its table, and the new query has seen it")
+                    .atMost(Duration.ofSeconds(90))
+                    .until(() -> node.readModel()
+                            .view()
+                            .member(replica.key())
+                            .filter(member -> member.place().dataCenter().equals("east"))
+                            .isPresent());
         }
     }
 

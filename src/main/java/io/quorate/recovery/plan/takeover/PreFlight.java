@@ -165,6 +165,10 @@ final class PreFlight {
 
     /** What keeps a replica from being promoted often keeps others from following it, too. */
     private static boolean isReported(Cause cause, List<Objection> reported) {
+        // checkLag reports every configured delay.
+        if (cause == Cause.DELAYED_SOURCE) {
+            return true;
+        }
         return (cause == Cause.NO_BINARY_LOG || cause == Cause.NO_REPLICA_UPDATES)
                 && reported.stream().anyMatch(why -> why.topic() == Topic.BINARY_LOG);
     }
