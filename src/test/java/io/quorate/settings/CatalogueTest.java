@@ -94,6 +94,7 @@ class CatalogueTest {
                         "PrometheusPerServer=false",
                         "JmxListenAddress=",
                         "JmxUser=",
+                        "MaxPingsPerSecond=300",
                         "JmxPassword=",
                         "JmxReadOnly=false",
                         "WriteProbeTable=quorate.write_probe",
