@@ -139,7 +139,7 @@ class ObserveOnlyIT {
         }
         assertThatThrownBy(() -> operator.command("submit-masters-to-kv-stores"))
                 .hasMessageContaining("ObserveOnly");
-        operator.command("graceful-master-takeover-auto/" + at(replica) + "?dryRun=true");
+        operator.command("force-master-failover/" + at(replica) + "?dryRun=true");
 
         Settings settings = Settings.withAccount("quorate", Secret.of("quorate"))
                 .with(new Settings.Options(Duration.ZERO, -1, true, true));

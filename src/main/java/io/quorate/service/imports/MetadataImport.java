@@ -161,6 +161,18 @@ record MetadataImport(ImportDraft draft, boolean replace, Values settings, Insta
             draft.count(Kind.ALIASES, Result.UNCHANGED);
             return;
         }
+        // Orchestrator can leave an override on a primary that it has replaced, which must not be published under the
+        // alias.
+        if (InstanceKey.parse(cluster)
+                .map(primary -> notes().downtimes().get(primary))
+                .filter(Downtime::isLostInRecovery)
+                .isPresent()) {
+            draft.skip(
+                    Kind.ALIASES,
+                    "The alias " + alias + " was not set for " + cluster
+                            + ", which was lost in a recovery; check that the current primary has it");
+            return;
+        }
         Optional<String> holder = Stream.concat(
                         notes().aliasOverrides().entrySet().stream(),
                         draft.state().clusters().byName().entrySet().stream()

@@ -154,6 +154,12 @@ class ImportTest {
     }
 
     @Test
+    void aReplacedPrimaryGetsNoAlias() throws Exception {
+        commit(read("UPDATE database_instance_downtime SET reason = 'lost-in-recovery'"), false);
+        assertThat(log.state().notes().aliasOverrides()).isEmpty();
+    }
+
+    @Test
     void withAnAliasQueryOnlyOverridesAreStored() throws Exception {
         Configuration settings =
                 StartupImportTest.configuration(folder, Map.of("DetectClusterAliasQuery", "SELECT 'shop'"));
