@@ -82,7 +82,7 @@ class WorkMetricsTest {
                 "discovery-queue-metrics-raw/OTHER/5 | Unable to generate discovery queue aggregated metrics for unknown queue: 'OTHER'; expected one of [DEFAULT, DEADINSTANCES]",
                 "backend-query-metrics-raw/x | Invalid seconds: 'x' is not a whole number",
                 "write-buffer-metrics-aggregated/x | Invalid seconds: 'x' is not a whole number",
-                "reload-cluster-alias | reload-cluster-alias is retired: aliases are never stale",
+                "reload-cluster-alias | This API call has been retired: aliases are never stale",
             })
     void saysWhatIsWrong(String path, String message) {
         TestNode.Seen seen = node.get("/api/" + path);
