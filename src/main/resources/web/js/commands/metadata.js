@@ -96,7 +96,9 @@ export function metadataCommands(server) {
             id: "forget",
             label: "Forget server",
             subject,
-            description: "Stops monitoring the server. If it still replicates, it is discovered again later.",
+            description: server.leftBehind?.isFenced
+                ? "Stops monitoring and fencing the server. If it restarts writable, it can accept writes beside the primary."
+                : "Stops monitoring the server. If it still replicates, it is discovered again later.",
             isDestructive: true,
             request: () => ({ method: "DELETE", path: base }),
         },

@@ -4,7 +4,7 @@
 import { path, withQuery } from "../api.js";
 import { acknowledge } from "../commands/fleet.js";
 import { h } from "../dom.js";
-import { span } from "../format.js";
+import { inOwnTime, span } from "../format.js";
 import { recoveryHref } from "../route.js";
 import { recoveryCards } from "../views/recovery.js";
 import {
@@ -18,6 +18,7 @@ import {
     filters,
     loaded,
     pagedTable,
+    section,
     serverLink,
     serverLinks,
     status,
@@ -56,6 +57,7 @@ export function recoveryTable(state, actions, resource) {
             ? `${by.owner}: ${by.comment}`
             : (result && commandButton(state, actions, acknowledge(uid, failure.instance))) || "no";
     return pagedTable(state, actions, resource, "recoveries", [
+        ["Number", (row) => row.id],
         ["Started", (row) => h("a", { href: recoveryHref(row.uid) }, time(row.startedAt))],
         ["Result", resultOf],
         ...FAILURE,
@@ -103,6 +105,7 @@ function details(state, actions, uid) {
     return loaded(actions.load(path`recoveries/${uid}`), (row) => [
         row.result?.loss && callout("failing", "Lost transactions: ", h("code", null, row.result.loss.transactions)),
         facts([
+            ["Number", row.id],
             ["Result", resultOf(row)],
             ["Cluster", clusterLink(row.failure)],
             ["Changed servers", serverLinks(row.result?.participants ?? [])],
@@ -131,8 +134,11 @@ export function detectionsPage(state, actions) {
         ["Recovery", (row) => (row.recoveryUid ? h("a", { href: recoveryHref(row.recoveryUid) }, "Timeline") : "none")],
     ];
     if (id) {
-        columns.push(["Node", (row) => row.node], ["Evidence", (row) => bullets(row.failure.evidence) || "none"]);
-        const view = (/** @type {Json} */ row) => facts(columns.map(([name, cell]) => [name, cell(row)]));
+        columns.push(["Node", (row) => row.node]);
+        const view = (/** @type {Json} */ row) => [
+            facts(columns.map(([name, cell]) => [name, cell(row)])),
+            section("Evidence", bullets(row.failure.evidence.map(inOwnTime)) || "none"),
+        ];
         return article(`Detection ${id}`, null, loaded(actions.load(path`detections/${id}`), view));
     }
     return article(

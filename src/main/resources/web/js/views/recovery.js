@@ -108,14 +108,16 @@ function about(recovery) {
 function waterfall(recovery, lasted) {
     const steps = recovery.steps.filter((step) => !recovery.evidence.includes(step.message));
     const first = Math.min(0, ...steps.map((step) => step.ms));
-    const whole = Math.max(lasted, ...steps.map((step) => step.ms), 1) - first;
+    // Fencing and rejoin add steps hours later. They are drawn at the right edge, so that they do not flatten the bars.
+    const last = Math.max(lasted, ...steps.map((step) => step.ms).filter((ms) => ms <= 2 * lasted), 1);
+    const whole = last - first;
     return h(
         "ol",
         { class: "steps", "aria-label": "Steps, with milliseconds since the start" },
         steps.map((step) => {
             const took = Math.min(Number(/: (\d+) ms$/.exec(step.message)?.[1] ?? 0), step.ms - first);
-            const left = (100 * (step.ms - took - first)) / whole;
-            const width = (100 * took) / whole;
+            const left = Math.min(100, (100 * (step.ms - took - first)) / whole);
+            const width = Math.min(100 - left, (100 * took) / whole);
             return h(
                 "li",
                 { key: step.id, class: "step" },

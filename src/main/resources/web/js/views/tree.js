@@ -164,7 +164,7 @@ function marks(server, shape, now) {
     const shown = [
         server.reachable === false ? unreachable(server, now) : null,
         server.reachable === null ? mark("unknown", "not probed yet") : null,
-        writability(server, heads),
+        writability(server, heads, shape.level === 0),
         server.leftBehind?.state === "fenced" ? mark("quiet", "fenced") : null,
         server.hasErrantGtids ? mark("warning", "errant GTID", "Has transactions that its source lacks") : null,
         server.replication?.isDetached ? mark("warning", "detached") : null,
@@ -184,13 +184,14 @@ function unreachable(server, now) {
     return mark("failing strong", `Unreachable${span}`, server.failure);
 }
 
-function writability(server, heads) {
+function writability(server, heads, isRoot) {
     if (server.readOnly === null || (server.readOnly && server.replication && !heads)) {
         return null;
     }
     const was = server.reachable === false ? " when last seen" : "";
     if (server.readOnly) {
-        return h("span", { class: `mark ${heads && !was ? "warning" : "quiet"}` }, icon("readonly"), `read-only${was}`);
+        const tone = heads && isRoot && !was ? "warning" : "quiet";
+        return h("span", { class: `mark ${tone}` }, icon("readonly"), `read-only${was}`);
     }
     return h(
         "span",

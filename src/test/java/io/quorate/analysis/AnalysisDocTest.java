@@ -50,7 +50,8 @@ class AnalysisDocTest {
     private static String codes() {
         return "| Code | Server | Severity | Condition | Action |\n|---|---|---|---|---|\n"
                 + Arrays.stream(DiagnosisCode.values())
-                        .map(code -> "| `" + code.apiName() + "` | "
+                        .map(code -> "| `" + code.apiName() + "`<br>`"
+                                + code.name().toLowerCase(Locale.ROOT) + "` | "
                                 + code.subject().word() + " | "
                                 + code.severity().name().toLowerCase(Locale.ROOT) + " | "
                                 + code.meaning() + " | "

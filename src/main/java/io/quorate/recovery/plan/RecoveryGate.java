@@ -249,13 +249,15 @@ public final class RecoveryGate {
                 .map(r -> Check.fail(
                         Gate.EARLIER_RECOVERY,
                         r.kind().replacesHead() && promoted(r)
-                                ? failure.key() + " was promoted by " + describe(r) + " and is not replaced before "
+                                ? failure.key() + " was promoted by " + describe(r)
+                                        + ", which blocks another failover until "
                                         + r.activeUntil().truncatedTo(ChronoUnit.MILLIS)
-                                        + " unless that is acknowledged"
+                                        + " unless it is acknowledged"
                                 : describe(r) + " blocks further recoveries until "
                                         + r.activeUntil().truncatedTo(ChronoUnit.MILLIS) + " unless it is acknowledged",
                         r.isBrief() ? "" : "RecoveryPeriodBlockSeconds",
-                        "quorate-client ack-cluster-recoveries " + cluster() + " --reason \"seen\"; else it ends in "
+                        "quorate-client ack-cluster-recoveries " + cluster()
+                                + " --reason \"seen\"; otherwise the block ends in "
                                 + Duration.between(now, r.activeUntil()).toSeconds() + " s"))
                 .orElseGet(() -> Check.pass(
                         Gate.EARLIER_RECOVERY, "no earlier recovery blocks this one", "RecoveryPeriodBlockSeconds"));

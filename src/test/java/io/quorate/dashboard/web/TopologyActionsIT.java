@@ -84,6 +84,7 @@ class TopologyActionsIT {
         user.confirm(second.key());
         assertThat(first.replication().source()).contains(second.key());
         user.eventually(() -> assertThat(browser.texts(".canvas .edge.runs")).hasSize(3));
+        user.seesNo(".mark.warning");
         user.inspect("co-primary");
 
         user.choose(third.key(), "reset-replica");
@@ -137,6 +138,13 @@ class TopologyActionsIT {
         node.operator().command("submit-pool-instances/readers?instances=" + second.key() + "," + third.key());
         open("cluster/shop/recoveries");
         user.sees("table[aria-label=recoveries]", first.key().toString());
+        assertThat(browser.text("tbody td"))
+                .isEqualTo(Long.toString(node.readModel()
+                        .state()
+                        .recoveries()
+                        .recoveries()
+                        .get(0)
+                        .id()));
         user.inspect("cluster-recoveries");
         open("cluster/shop/pools");
         user.sees("table[aria-label=pools]", "readers");
@@ -144,6 +152,7 @@ class TopologyActionsIT {
         open("detections");
         user.click("table[aria-label=detections] a");
         user.sees(".facts", "dead_primary");
+        assertThat(browser.text(".bullets")).contains(first.key().toString()).doesNotContainPattern("\\dZ");
         user.inspect("detection");
     }
 

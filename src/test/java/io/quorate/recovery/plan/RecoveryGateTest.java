@@ -81,8 +81,9 @@ class RecoveryGateTest {
                 false,
                 NOW);
         assertThat(answer.objection())
-                .contains("db1:3306 was promoted by recovery 7 of db0:3306 (DeadMaster) and is not replaced before"
-                        + " 2026-01-01T12:59:00Z unless that is acknowledged");
+                .contains(
+                        "db1:3306 was promoted by recovery 7 of db0:3306 (DeadMaster), which blocks another failover until"
+                                + " 2026-01-01T12:59:00Z unless it is acknowledged");
     }
 
     @Test
@@ -133,7 +134,7 @@ class RecoveryGateTest {
             assertThat(check.setBy()).isNotEmpty();
             assertThat(check.remedy()).isNotEmpty();
         });
-        assertThat(checks.get(checks.size() - 1).remedy()).endsWith("else it ends in 3540 s");
+        assertThat(checks.get(checks.size() - 1).remedy()).endsWith("otherwise the block ends in 3540 s");
     }
 
     /** Half a minute after one that came to nothing is no matter of configuration. */
