@@ -17,6 +17,7 @@ import io.quorate.recovery.plan.Measurement;
 import io.quorate.recovery.plan.PrimaryFailure;
 import io.quorate.recovery.plan.RecoveryPlan;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -295,13 +296,15 @@ public final class PrimaryReplacement implements Repair {
     private CompletionStage<Repaired> catchUp(Attempt attempt) {
         enter(ReplacementPhase.CATCH_UP);
         RecoveryPlan plan = attempt.plan();
-        plan.verdicts().forEach(verdict -> place.record(verdict.describe()));
-        plan.lossNotes().forEach(place::record);
+        undertakings.promote(attempt.freeze(), plan.successor());
+        List<String> notes = new ArrayList<>();
+        plan.verdicts().forEach(verdict -> notes.add(verdict.describe()));
+        notes.addAll(plan.lossNotes());
         // Steps are recorded when they end, and this one may take minutes.
         plan.delay()
-                .ifPresent(step -> place.record(
+                .ifPresent(step -> notes.add(
                         "writes are unavailable until this step finishes: " + step.key() + ": " + step.describe()));
-        undertakings.promote(attempt.freeze(), plan.successor());
+        place.recordAll(notes);
         return runOnCandidate(plan.catchUp(), attempt, this::fenceOldPrimary);
     }
 

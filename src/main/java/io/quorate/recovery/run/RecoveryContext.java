@@ -144,6 +144,11 @@ public final class RecoveryContext implements AutoCloseable {
         journal.record(message);
     }
 
+    /** Records the steps with one commit. */
+    void recordAll(List<String> messages) {
+        journal.recordAll(messages);
+    }
+
     /** With how long after this node had decided to act: registering the failure, and hooks, take time, too. */
     public void recordSinceBegun(String message) {
         Duration since = Duration.between(begun, with.clock().instant());

@@ -11,6 +11,7 @@ import java.util.concurrent.CompletionStage;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
+import org.slf4j.MDC;
 
 /**
  * Writes the steps of one recovery into the replicated log, in order and without keeping anybody waiting: while one
@@ -37,8 +38,12 @@ final class StepJournal {
     }
 
     void record(String message) {
+        recordAll(List.of(message));
+    }
+
+    void recordAll(List<String> messages) {
         synchronized (this) {
-            waiting.add(new RecordSteps.Step(clock.instant(), message));
+            messages.forEach(message -> waiting.add(new RecordSteps.Step(clock.instant(), message)));
         }
         write();
     }
@@ -78,13 +83,17 @@ final class StepJournal {
             waiting.clear();
         }
         String id = shortId(uid, log);
-        batch.forEach(step -> LOG.info("Recovery {}: {}", id, step.message()));
+        try (MDC.MDCCloseable context = MDC.putCloseable("recoveryUid", uid)) {
+            batch.forEach(step -> LOG.info("Recovery {}: {}", id, step.message()));
+        }
         log.propose(new RecordSteps(uid, batch)).whenComplete(this::written);
     }
 
     private void written(@Nullable Outcome outcome, @Nullable Throwable error) {
         if (error != null) {
-            LOG.warn("Failed to record steps of recovery {}: {}", shortId(uid, log), error.getMessage());
+            try (MDC.MDCCloseable context = MDC.putCloseable("recoveryUid", uid)) {
+                LOG.warn("Failed to record steps of recovery {}: {}", shortId(uid, log), error.getMessage());
+            }
         }
         CompletableFuture<Void> all;
         boolean isAll;

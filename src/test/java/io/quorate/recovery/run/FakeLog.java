@@ -82,6 +82,10 @@ public final class FakeLog implements ReplicatedLog {
         }
     }
 
+    public synchronized List<Change> changes() {
+        return List.copyOf(changes);
+    }
+
     public synchronized List<String> kinds() {
         return changes.stream()
                 .filter(c -> !(c instanceof RecoveryChange.RecordSteps))

@@ -95,6 +95,7 @@ public final class Recovery {
     private final RecoveryContext place;
     private final HookContext hookContext;
     private final List<String> failedHooks = new ArrayList<>();
+    private boolean isNewDetection;
 
     private Recovery(
             ActorContext<Command> context, Assignment assignment, RecoveryServices with, ActorRef<Ended> replyTo) {
@@ -144,7 +145,8 @@ public final class Recovery {
             return register();
         }
         FailureSummary failure = assignment.failure();
-        place.openJournal();
+        // The journal opens later, so that the registration does not queue behind these steps.
+        isNewDetection = true;
         place.record("detected " + failure.analysis() + " of " + failure.key() + ": " + failure.description());
         failure.evidence().forEach(place::record);
         return runHooks(HookPoint.ON_FAILURE_DETECTION, hookContext) ? Behaviors.same() : register();
@@ -236,7 +238,6 @@ public final class Recovery {
     // preparing
 
     private Behavior<Command> prepare(long id, List<Check> gates) {
-        place.openJournal();
         place.record("recovery " + id + " started on " + with.node()
                 + assignment
                         .predecessor()
@@ -249,6 +250,7 @@ public final class Recovery {
                             .map(Check::seen)
                             .collect(Collectors.joining("; ")));
         }
+        place.openJournal();
         place.lookout().ask();
         Repair repair = RecoveryStrategies.of(kind(), place);
         Optional<RecoveryRecord.Result> refused =
@@ -365,6 +367,9 @@ public final class Recovery {
 
     private Behavior<Command> notAttempted(String reason) {
         place.record("not recovered: " + reason);
+        if (isNewDetection) {
+            place.openJournal();
+        }
         return stop(new Ended.NotAttempted(assignment.uid(), reason));
     }
 
@@ -401,7 +406,13 @@ public final class Recovery {
         }
         CompletionStage<HookResult> ran = CompletableFuture.supplyAsync(
                 () -> place.hooks()
-                        .run(point, values, event -> event.timelineStep().ifPresent(place::record)),
+                        .run(
+                                point,
+                                values,
+                                event -> event.timelineStep().ifPresent(step -> {
+                                    place.record(step);
+                                    place.openJournal();
+                                })),
                 with.hookIo());
         pipe(ran, HooksRan::new);
         return true;

@@ -1,0 +1,69 @@
+package io.quorate.recovery.run;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import akka.actor.testkit.typed.javadsl.ActorTestKit;
+import io.quorate.hooks.HookPoint;
+import io.quorate.statemachine.Change;
+import io.quorate.statemachine.RecoveryChange;
+import io.quorate.statemachine.RecoveryChange.RecordSteps;
+import io.quorate.statemachine.RecoveryChange.RecordUndertaking;
+import io.quorate.statemachine.RecoveryChange.RegisterDetection;
+import io.quorate.statemachine.RecoveryChange.RegisterRecovery;
+import java.time.Duration;
+import java.util.List;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.Test;
+
+/** Timeline steps must not put an extra disk sync ahead of a commit that a failover waits for. */
+class CommitOrderTest {
+
+    private static final ActorTestKit KIT = ActorTestKit.create();
+    private static final ExecutorService BLOCKING = Executors.newCachedThreadPool();
+
+    private final Incident incident =
+            new Incident(KIT, BLOCKING, "db1 primary refused\n+ db2 io-error\n+ db3 io-error");
+
+    @AfterAll
+    static void stop() {
+        KIT.shutdownTestKit();
+        BLOCKING.shutdownNow();
+    }
+
+    @Test
+    void registrationDirectlyFollowsDetection() {
+        incident.recover();
+        assertThat(incident.log.changes().subList(0, 4))
+                .hasExactlyElementsOfTypes(
+                        RegisterDetection.class, RegisterRecovery.class, RecordSteps.class, RecordUndertaking.class);
+        assertThat(incident.steps()).containsAll(incident.failure().evidence());
+    }
+
+    @Test
+    void verdictsFollowThePromotionIntentInOneChange() {
+        incident.recover();
+        List<Change> fromIntent = incident.log.changes().stream()
+                .dropWhile(change -> !(change instanceof RecordUndertaking intent
+                        && intent.undertaking().successor().isPresent()))
+                .toList();
+        assertThat(((RecordSteps) fromIntent.get(1)).steps())
+                .map(step -> step.message().substring(0, 3))
+                .contains("db2", "db3");
+    }
+
+    @Test
+    void evidenceDoesNotWaitForADetectionHook() {
+        incident.hook(HookPoint.ON_FAILURE_DETECTION, "true", Duration.ofMinutes(1))
+                .recover();
+        assertThat(incident.log.changes().get(1)).isInstanceOf(RecordSteps.class);
+    }
+
+    @Test
+    void evidenceIsStoredWithoutARecovery() {
+        incident.log.propose(new RecoveryChange.SetRecoveriesDisabled(true));
+        assertThat(incident.recover()).isInstanceOf(Ended.NotAttempted.class);
+        assertThat(incident.steps()).containsAll(incident.failure().evidence());
+    }
+}
