@@ -16,13 +16,14 @@ final class HistoryTrimmer {
 
     private static final Logger LOG = LoggerFactory.getLogger(HistoryTrimmer.class);
 
-    /** Measuring walks every record, so it is done only after this many bytes of changes. */
-    private static final long CHECK_EVERY_BYTES = 128 * 1024;
+    /** Measuring walks every record, so it is done only after changes that amount to this fraction of the limit. */
+    private static final int CHECKS_PER_LIMIT = 64;
 
     private final ReplicatedLog log;
     private final InstantSource clock;
     private final AtomicLong unchecked = new AtomicLong();
     private final AtomicBoolean isChecking = new AtomicBoolean();
+    private volatile long checkEveryBytes = new StoreQuota(0).historyBytes() / CHECKS_PER_LIMIT;
 
     HistoryTrimmer(ReplicatedLog log, InstantSource clock) {
         this.log = log;
@@ -31,7 +32,7 @@ final class HistoryTrimmer {
 
     /** Notes a change that this node proposed; returns at once. */
     void written(int bytes, Supplier<StoreQuota> quota) {
-        if (unchecked.addAndGet(bytes) < CHECK_EVERY_BYTES
+        if (unchecked.addAndGet(bytes) < checkEveryBytes
                 || !log.supports(Formats.V2)
                 || !isChecking.compareAndSet(false, true)) {
             return;
@@ -49,6 +50,7 @@ final class HistoryTrimmer {
 
     /** A proposal that fails is made again by the next check. */
     private void trim(long maxBytes) {
+        checkEveryBytes = maxBytes / CHECKS_PER_LIMIT;
         for (History history : History.values()) {
             history.cutoff(log.state(), maxBytes)
                     .ifPresent(before ->
