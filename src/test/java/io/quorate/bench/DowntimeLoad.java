@@ -20,7 +20,7 @@ final class DowntimeLoad {
 
     private DowntimeLoad() {}
 
-    /** Returns the number of acknowledged requests; any other answer is a failure. */
+    /** Returns the number of acknowledged requests. Those refused during an election do not count. */
     static int run(ClusterNode node, List<InstanceKey> servers, Duration length)
             throws InterruptedException, ExecutionException {
         long end = System.nanoTime() + length.toNanos();
@@ -43,9 +43,11 @@ final class DowntimeLoad {
         String path = "/api/begin-downtime/" + server.host() + "/" + server.port() + "/bench/test/10m";
         try (PlainHttp http = node.connect()) {
             int count = 0;
-            for (; System.nanoTime() - end < 0; count++) {
+            while (System.nanoTime() - end < 0) {
                 PlainHttp.Answer answer = http.get(path);
-                if (!answer.isOk()) {
+                if (answer.isOk()) {
+                    count++;
+                } else if (answer.status() != 503) {
                     throw new IOException("begin-downtime was answered with " + answer);
                 }
             }

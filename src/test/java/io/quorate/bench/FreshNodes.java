@@ -79,9 +79,11 @@ final class FreshNodes implements AutoCloseable {
 
     /** The CPU time of all nodes so far, without their JIT compilers. */
     double cpuMillis() {
-        return group.nodes().stream()
-                .mapToDouble(node -> ProcessCost.of(node.process().pid()).cpuMillis())
-                .sum();
+        return cpuMillisWithJit()
+                - group.nodes().stream()
+                        .mapToDouble(node ->
+                                ProcessCost.compilerMillis(node.process().pid()))
+                        .sum();
     }
 
     double cpuMillisWithJit() {
@@ -114,8 +116,9 @@ final class FreshNodes implements AutoCloseable {
         try (group) {
             String folder = System.getProperty("quorate.bench.logs");
             if (folder != null) {
+                group.nodes().forEach(node -> node.process().destroy());
                 for (ClusterNode node : group.nodes()) {
-                    node.terminate();
+                    node.awaitEnd();
                     Files.writeString(Path.of(folder, node.process().pid() + ".log"), node.said());
                 }
             }

@@ -23,9 +23,7 @@ record ProcessCost(double cpuMillis, double sleeps, double writtenBytes) {
     static ProcessCost of(long pid) {
         Path process = Path.of("/proc", Long.toString(pid));
         try (Stream<Path> all = Files.list(process.resolve("task"))) {
-            List<Path> threads = all.filter(
-                            thread -> !text(thread.resolve("comm")).matches("C[12] Compiler.*\\s*"))
-                    .toList();
+            List<Path> threads = all.filter(thread -> !isCompiler(thread)).toList();
             return new ProcessCost(
                     threads.stream()
                                     .mapToLong(thread -> nanos(text(thread.resolve("schedstat"))))
@@ -38,6 +36,22 @@ record ProcessCost(double cpuMillis, double sleeps, double writtenBytes) {
         } catch (IOException e) {
             throw new UncheckedIOException("process " + pid + " cannot be looked at", e);
         }
+    }
+
+    /** The CPU time of the JIT compiler threads. */
+    static double compilerMillis(long pid) {
+        try (Stream<Path> all = Files.list(Path.of("/proc", Long.toString(pid), "task"))) {
+            return all.filter(ProcessCost::isCompiler)
+                            .mapToLong(thread -> nanos(text(thread.resolve("schedstat"))))
+                            .sum()
+                    / 1e6;
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+    }
+
+    private static boolean isCompiler(Path thread) {
+        return text(thread.resolve("comm")).matches("C[12] Compiler.*\\s*");
     }
 
     /** Time on a processor, time of waiting for one, number of turns. */

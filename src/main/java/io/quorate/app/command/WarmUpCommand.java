@@ -52,7 +52,7 @@ public final class WarmUpCommand implements Callable<Integer> {
             }
         }
         try {
-            FailoverRehearsal.run(1, () -> false);
+            FailoverRehearsal.run(1, Duration.ZERO, () -> false);
         } catch (TimeoutException busyMachine) {
             // The archive is useful without the recovery classes.
         }

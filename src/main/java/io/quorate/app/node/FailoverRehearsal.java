@@ -20,8 +20,8 @@ import java.util.function.BooleanSupplier;
 public final class FailoverRehearsal {
 
     private static final int REPLICAS = 3;
-    private static final Duration POLL = Duration.ofMillis(10);
-    private static final Duration STEP_LIMIT = Duration.ofSeconds(30);
+    private static final Duration POLL = Duration.ofMillis(25);
+    private static final Duration STEP_LIMIT = Duration.ofSeconds(60);
 
     private final RehearsalNode node;
     private final BooleanSupplier mustYield;
@@ -34,13 +34,17 @@ public final class FailoverRehearsal {
     /**
      * Blocks until the failovers have ended, and returns their records.
      *
+     * @param budget after this time no further failover begins
      * @throws CancellationException as soon as {@code mustYield} is true
      */
-    public static List<RecoveryRecord> run(int failovers, BooleanSupplier mustYield) throws TimeoutException {
+    public static List<RecoveryRecord> run(int failovers, Duration budget, BooleanSupplier mustYield)
+            throws TimeoutException {
+        long began = System.nanoTime();
         try (RehearsalNode node = new RehearsalNode()) {
             FailoverRehearsal rehearsal = new FailoverRehearsal(node, mustYield);
             rehearsal.await("start", () -> node.log().leadership().isLeader());
-            for (int i = 0; i < failovers; i++) {
+            rehearsal.failOver();
+            for (int i = 1; i < failovers && System.nanoTime() - began < budget.toNanos(); i++) {
                 rehearsal.failOver();
             }
             return node.log().state().recoveries().recoveries();

@@ -1,7 +1,6 @@
 package io.quorate.app.node;
 
 import io.quorate.app.process.ErrorText;
-import io.quorate.model.RecoveryRecord;
 import io.quorate.statemachine.ClusterState;
 import java.time.Duration;
 import java.util.concurrent.CancellationException;
@@ -18,7 +17,11 @@ public final class RehearsalSchedule implements Runnable {
     public static final String PROPERTY = "quorate.rehearsal";
 
     private static final Logger LOG = LoggerFactory.getLogger(RehearsalSchedule.class);
-    private static final int FAILOVERS = 3;
+
+    /** The first failover loads the code. The others give it to the JIT compiler, unless the machine is busy. */
+    private static final int FAILOVERS = 8;
+
+    private static final Duration BUDGET = Duration.ofSeconds(3);
     private static final Duration PAUSE = Duration.ofMillis(500);
 
     private final Supplier<ClusterState> state;
@@ -52,7 +55,7 @@ public final class RehearsalSchedule implements Runnable {
         }
         long began = System.nanoTime();
         try {
-            FailoverRehearsal.run(FAILOVERS, this::isRecovering);
+            FailoverRehearsal.run(FAILOVERS, BUDGET, this::isRecovering);
             LOG.info(
                     "Recovery code warmed up in {} ms",
                     Duration.ofNanos(System.nanoTime() - began).toMillis());
@@ -67,6 +70,6 @@ public final class RehearsalSchedule implements Runnable {
     }
 
     private boolean isRecovering() {
-        return state.get().recoveries().recoveries().stream().anyMatch(RecoveryRecord::isRunning);
+        return !state.get().recoveries().running().isEmpty();
     }
 }

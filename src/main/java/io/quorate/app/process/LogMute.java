@@ -5,14 +5,16 @@ import ch.qos.logback.classic.Logger;
 import ch.qos.logback.classic.LoggerContext;
 import ch.qos.logback.classic.turbo.TurboFilter;
 import ch.qos.logback.core.spi.FilterReply;
+import java.util.Arrays;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.LoggerFactory;
+import org.slf4j.MDC;
 import org.slf4j.Marker;
 
 /**
- * Drops the log events of one activity: those on threads that carry its name, and those with an argument that mentions it.
+ * Drops the log events of one activity: those on threads that carry its name, and those whose arguments or MDC mention it.
  * The second rule covers callbacks on the JDK's shared timer threads.
  */
 public final class LogMute extends TurboFilter implements AutoCloseable {
@@ -43,17 +45,13 @@ public final class LogMute extends TurboFilter implements AutoCloseable {
     public FilterReply decide(
             Marker marker, Logger logger, Level level, String format, Object @Nullable [] arguments, Throwable thrown) {
         boolean isMuted = Thread.currentThread().getName().startsWith(threadPrefix)
-                || (arguments != null && level.isGreaterOrEqual(logger.getEffectiveLevel()) && isMentioned(arguments));
+                || (level.isGreaterOrEqual(logger.getEffectiveLevel())
+                        && (isMentioned(MDC.getCopyOfContextMap()) || isMentioned(Arrays.toString(arguments))));
         return isMuted ? FilterReply.DENY : FilterReply.NEUTRAL;
     }
 
-    private boolean isMentioned(Object[] arguments) {
-        for (Object argument : arguments) {
-            if (words.stream().anyMatch(String.valueOf(argument)::contains)) {
-                return true;
-            }
-        }
-        return false;
+    private boolean isMentioned(@Nullable Object value) {
+        return words.stream().anyMatch(String.valueOf(value)::contains);
     }
 
     @Override

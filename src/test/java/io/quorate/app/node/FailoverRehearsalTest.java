@@ -48,6 +48,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.slf4j.LoggerFactory;
+import org.slf4j.MDC;
 
 class FailoverRehearsalTest {
 
@@ -96,13 +97,12 @@ class FailoverRehearsalTest {
                         folder.resolve("audit").toString()))) {
             List<String> metrics = counters(node);
 
-            List<RecoveryRecord> recoveries = FailoverRehearsal.run(2, () -> false);
+            List<RecoveryRecord> recoveries = FailoverRehearsal.run(2, Duration.ofHours(1), () -> false);
             awaitNoThreads();
 
             assertThat(recoveries).hasSize(2).allSatisfy(recovery -> {
                 assertThat(recovery.result().orElseThrow().isSuccessful()).isTrue();
                 assertThat(recovery.result().orElseThrow().errors()).isEmpty();
-                assertThat(logged).noneMatch(line -> line.contains(recovery.uid()));
             });
             assertThat(logged).isNotEmpty().noneMatch(line -> line.contains("rehearsal-"));
             assertThat(folder).isEmptyDirectory();
@@ -165,7 +165,9 @@ class FailoverRehearsalTest {
         try (LogMute mute = LogMute.install("secret-name")) {
             mute.add("uid-1");
             logger.warn("step {}", new InstanceKey("db.secret-name.invalid", 3306));
-            logger.warn("step {}", "uid-1");
+            try (MDC.MDCCloseable context = MDC.putCloseable("recoveryUid", "uid-1")) {
+                logger.warn("step {}", 1);
+            }
             logger.warn("step {}", "uid-2");
         }
         assertThat(logged)

@@ -1,0 +1,47 @@
+package io.quorate.app.log;
+
+import akka.actor.typed.javadsl.ActorContext;
+import io.quorate.log.SingleNodeLog;
+import io.quorate.service.port.LocalMember;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+
+/** The log of the failover rehearsal. Unlike {@link SingleLogProvider}, it knows no database or data file. */
+public record RehearsalLogProvider(String node, SingleNodeLog log) implements LogProvider {
+
+    @Override
+    public void open(ActorContext<?> guardian) {
+        log.attach(guardian.spawn(log.behavior(), "log"));
+    }
+
+    @Override
+    public CompletionStage<?> ready() {
+        return log.ready();
+    }
+
+    @Override
+    public CompletionStage<String> failed() {
+        return log.failed();
+    }
+
+    @Override
+    public Optional<String> trouble() {
+        return Optional.empty();
+    }
+
+    @Override
+    public Optional<LocalMember> seat() {
+        return Optional.empty();
+    }
+
+    @Override
+    public CompletionStage<Void> caughtUp() {
+        return CompletableFuture.completedFuture(null);
+    }
+
+    @Override
+    public CompletionStage<Void> handOver() {
+        return CompletableFuture.completedFuture(null);
+    }
+}
