@@ -55,7 +55,7 @@ final class StatusTable {
             voters += member.path("voter").asBoolean() ? 1 : 0;
         }
         return "no leader: " + (voters / 2 + 1) + " of " + voters
-                + " voters have to reach each other; start those that are down (if they are lost for good: raft recover)";
+                + " voters must be connected; start those that are down, or run raft recover if they are permanently lost";
     }
 
     private static List<String> row(JsonNode member) {

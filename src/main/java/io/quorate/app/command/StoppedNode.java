@@ -132,14 +132,14 @@ final class StoppedNode implements AutoCloseable {
                         .collect(Collectors.joining(", ")))
                 .orElse("nobody");
         return """
-                Node %s holds entries up to %d of term %d; its group has the members %s.
+                Node %s holds entries up to %d of term %d; its Raft cluster has the members %s.
 
-                It becomes the only member of a NEW group with this state. Whatever the others agreed on after entry %d,
-                and this node did not receive, is LOST. Entries that the old group had not agreed on yet take effect.
-                Choose the node with the highest term of its last entry, and among those the highest entry.
+                The node becomes the only member of a NEW Raft cluster. Entries committed after entry %d are LOST,
+                and uncommitted entries in this log take effect. Choose the node whose last entry has the highest
+                term, and then the highest index.
 
-                The other nodes must never run with their old journals again: empty their RaftDataDir before you start
-                them, and let them in with "quorate raft add"; they receive everything.
+                Never start the other nodes with their old journals: empty their RaftDataDir, start them, and add
+                them with "quorate raft add".
                 """.formatted(
                         settings.node(),
                         durable.log().lastIndex(),

@@ -13,6 +13,8 @@ import io.quorate.journal.shared.NodeTable;
 import io.quorate.journal.store.StoreSettings;
 import io.quorate.log.ReplicatedLog;
 import io.quorate.log.StoreQuota;
+import io.quorate.log.peer.BackendPeers;
+import io.quorate.log.peer.PeerChannel;
 import io.quorate.log.shared.SharedLog;
 import io.quorate.publishing.external.PublicationReset;
 import io.quorate.readmodel.NodeFacts;
@@ -159,6 +161,11 @@ public final class SharedLogProvider implements LogProvider {
     @Override
     public Optional<LocalMember> seat() {
         return Optional.of(member);
+    }
+
+    @Override
+    public PeerChannel peers(ActorContext<?> guardian) {
+        return new BackendPeers(name, log.group()::status);
     }
 
     /** A node acquires the lease only at the end of the log. */

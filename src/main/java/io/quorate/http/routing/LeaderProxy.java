@@ -121,6 +121,10 @@ public final class LeaderProxy {
             return unavailable("no leader is known; this node is a "
                     + status.role().toLowerCase(Locale.ROOT) + " in term " + status.term());
         }
+        if (!seat.isRaft() && status.role().equals("Leader") && !seat.group().leadsNow()) {
+            return unavailable(
+                    "this node could not renew its lease in the backend database; see /api/health, or use another node");
+        }
         Optional<String> uri = status.leaderUri();
         if (uri.isEmpty()) {
             return unavailable("the leader is " + status.leader().get() + ", but its HTTP address is not known yet");

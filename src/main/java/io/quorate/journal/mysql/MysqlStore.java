@@ -57,6 +57,10 @@ public final class MysqlStore implements JournalStore {
         boolean done = false;
         try {
             connections.createMissingSchema();
+            // Also before taking the lock, which makes the leader of a shared backend resign.
+            try (Connection connection = connections.open()) {
+                OtherWriters.requireNone(name, new Session(connection), settings.mysql());
+            }
             Session session = ownership.lock();
             OtherWriters.requireNone(name, session, settings.mysql());
             int largestPayload = MysqlServerCheck.check(name, session, settings.mysql());

@@ -118,7 +118,7 @@ class BackupIT {
 
     @Test
     void aFenceComesBackOnlyWhileTheSuccessorIsThePrimary() {
-        Map<String, ?> settings = Map.of("InstancePollSeconds", 1, "DiscoverByShowSlaveHosts", true);
+        Map<String, ?> settings = Map.of("InstancePollSeconds", 1);
         try (SandboxTopology topology =
                 TestServers.topology(ServerDistribution.MYSQL_8_0).replicas(2).start()) {
             SandboxServer old = topology.primary();

@@ -37,9 +37,6 @@ class StatusTableTest {
                 {"group": "g", "self": "n1", "role": "Follower", "healthy": false, "term": 3, "leader": null, "log": {},
                  "members": [{"id": "n1", "voter": true}, {"id": "n2", "voter": true}, {"id": "n3", "voter": true}]}
                 """));
-        assertThat(table)
-                .contains(
-                        "no leader: 2 of 3 voters have to reach each other; start those that are down (if they are lost"
-                                + " for good: raft recover)");
+        assertThat(table).contains("no leader: 2 of 3 voters", "raft recover");
     }
 }

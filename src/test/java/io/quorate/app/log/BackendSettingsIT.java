@@ -110,6 +110,17 @@ class BackendSettingsIT {
     }
 
     @Test
+    void everyNodeOfASharedBackendListsAllNodes() throws IOException {
+        try (LocalNode first = onMysql(Map.of("NodeId", "n1"));
+                LocalNode second = onMysql(Map.of("NodeId", "n2"))) {
+            for (LocalNode node : List.of(first, second)) {
+                until(() ->
+                        node.operator().read("v2/nodes").findValuesAsText("id").equals(List.of("n1", "n2")));
+            }
+        }
+    }
+
+    @Test
     void aRefusalNamesItsKey() throws IOException {
         for (Map.Entry<String, ?> setting : List.of(
                 Map.entry("SkipOrchestratorDatabaseUpdate", true),

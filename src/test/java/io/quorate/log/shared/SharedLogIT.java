@@ -6,12 +6,14 @@ import static io.quorate.log.ReplicatedLogContract.until;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.quorate.journal.mysql.MysqlConnections;
 import io.quorate.journal.mysql.MysqlStore;
 import io.quorate.journal.shared.Lease;
 import io.quorate.journal.shared.LeaseTable;
 import io.quorate.journal.shared.SharedStore;
 import io.quorate.journal.store.JournalDamagedException;
 import io.quorate.journal.store.JournalInUseException;
+import io.quorate.journal.store.Session;
 import io.quorate.log.Leadership;
 import io.quorate.log.LogUnavailable;
 import io.quorate.log.OutcomeUnknown;
@@ -20,9 +22,13 @@ import io.quorate.sandbox.ServerDistribution;
 import io.quorate.sandbox.StallableLink;
 import io.quorate.sandbox.TestServers;
 import io.quorate.statemachine.Outcome;
+import java.nio.charset.StandardCharsets;
+import java.sql.Connection;
+import java.sql.SQLException;
 import java.time.Duration;
 import java.util.Map;
 import java.util.Optional;
+import java.util.UUID;
 import java.util.concurrent.CompletionStage;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
@@ -85,6 +91,23 @@ class SharedLogIT {
         until(() -> log.leadership().isLeader());
         server.execute("UPDATE " + table + " SET last_seen_active = NOW() + INTERVAL 1 HOUR");
         until(() -> log.leadership().leader().isEmpty());
+    }
+
+    /** A shared leader that sees the lock resigns. */
+    @Test
+    void aRefusedSingleNodeNeverAsksForTheLock() throws SQLException {
+        SharedLog log = logs.start(server.port());
+        until(() -> log.leadership().isLeader());
+        String lock = "quorate-journal-" + UUID.nameUUIDFromBytes(logs.schema.getBytes(StandardCharsets.UTF_8));
+        try (Connection other =
+                new MysqlConnections(logs.settings(server.port(), Map.of()).mysql()).open()) {
+            assertThat(new Session(other).text("SELECT GET_LOCK('" + lock + "', 0)"))
+                    .isEqualTo("1");
+            assertThatThrownBy(singleNode()::open)
+                    .isInstanceOf(JournalInUseException.class)
+                    .hasMessageContaining("node n0")
+                    .hasMessageNotContaining("server connection");
+        }
     }
 
     @Test

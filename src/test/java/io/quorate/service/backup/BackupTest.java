@@ -11,6 +11,7 @@ import io.quorate.statemachine.RegistrationChange;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
+import java.io.InputStream;
 import java.util.Arrays;
 import java.util.zip.GZIPInputStream;
 import java.util.zip.GZIPOutputStream;
@@ -89,6 +90,16 @@ class BackupTest {
         assertThatThrownBy(() -> Backup.read(new ByteArrayInputStream(small), 100_000))
                 .isInstanceOf(Backup.Unreadable.class)
                 .hasMessageContaining("-Xmx");
+    }
+
+    @Test
+    void readsABackupOfFormat3() throws IOException {
+        try (InputStream in = BackupTest.class.getResourceAsStream("/golden/format3.backup")) {
+            Backup backup = Backup.read(in);
+            assertThat(backup.takenAt()).isEqualTo("2026-12-25T10:54:04.532Z");
+            assertThat(backup.state().fleet().known()).hasSize(2);
+            assertThat(backup.state().notes().aliasOverrides()).containsValue("shop");
+        }
     }
 
     @Test

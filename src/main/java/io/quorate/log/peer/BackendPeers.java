@@ -1,0 +1,36 @@
+package io.quorate.log.peer;
+
+import io.quorate.log.GroupStatus;
+import io.quorate.model.nodes.PeerNode;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.function.Supplier;
+
+/** Lists the nodes of a shared backend, which exchange no messages. Nodes with the same name appear once. */
+public record BackendPeers(String self, Supplier<GroupStatus> status) implements PeerChannel {
+
+    @Override
+    public List<PeerNode> nodes() {
+        Map<String, Boolean> isActive = new TreeMap<>(Map.of(self, true));
+        status.get().members().forEach(member -> isActive.merge(member.id(), member.active(), Boolean::logicalOr));
+        return isActive.entrySet().stream()
+                .map(node -> PeerNode.voter(node.getKey(), Optional.empty(), node.getValue()))
+                .toList();
+    }
+
+    @Override
+    public CompletionStage<byte[]> ask(String node, String topic, byte[] request, Duration timeout) {
+        return CompletableFuture.failedFuture(
+                new UnsupportedOperationException("nodes of a shared backend exchange no messages"));
+    }
+
+    @Override
+    public void serve(String topic, PeerChannel.Handler handler) {
+        // No request can arrive.
+    }
+}
