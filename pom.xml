@@ -54,7 +54,7 @@
     <!-- Processes that run test classes at the same time; 1 for quiet surroundings. -->
     <test.forks>2</test.forks>
     <!-- On few cores, the optimising compiler and G1 cost a test JVM more time than they save. -->
-    <test.options>-XX:+UseSerialGC -XX:TieredStopAtLevel=1 -XX:ReservedCodeCacheSize=160m</test.options>
+    <test.options>-XX:+UseSerialGC -XX:TieredStopAtLevel=1 -XX:ReservedCodeCacheSize=160m -Dquorate.rehearsal=false</test.options>
     <!-- What runs integration tests, but for those of groups of processes. -->
     <test.jvm>${java.home}/bin/java</test.jvm>
     <!-- JUnit tag expression that selects integration tests; the profiles below widen it. -->
@@ -127,6 +127,13 @@
       <groupId>com.typesafe.akka</groupId>
       <artifactId>akka-cluster-typed_${scala.binary.version}</artifactId>
       <version>${akka.version}</version>
+      <exclusions>
+        <!-- Only for durable Distributed Data, which is not used: twelve jars, some with native code. -->
+        <exclusion>
+          <groupId>org.lmdbjava</groupId>
+          <artifactId>lmdbjava</artifactId>
+        </exclusion>
+      </exclusions>
     </dependency>
     <dependency>
       <groupId>com.typesafe.akka</groupId>
@@ -530,6 +537,7 @@
           <systemPropertyVariables>
             <quorate.versions>${quorate.versions}</quorate.versions>
             <quorate.fullMatrix>${quorate.fullMatrix}</quorate.fullMatrix>
+            <quorate.mavenRepository>${settings.localRepository}</quorate.mavenRepository>
           </systemPropertyVariables>
         </configuration>
         <executions>
@@ -711,6 +719,82 @@
               </compilerArgs>
               <annotationProcessorPaths combine.self="override"/>
             </configuration>
+          </plugin>
+        </plugins>
+      </build>
+    </profile>
+    <profile>
+      <!-- The tarball, the Debian package and the client library: docs/install.md. -->
+      <id>dist</id>
+      <properties>
+        <deb.maintainer>Quorate maintainers &lt;quorate@example.org&gt;</deb.maintainer>
+      </properties>
+      <build>
+        <plugins>
+          <plugin>
+            <groupId>org.apache.maven.plugins</groupId>
+            <artifactId>maven-dependency-plugin</artifactId>
+            <executions>
+              <!-- Not target/lib, which keeps the jars of earlier builds. -->
+              <execution>
+                <id>dist-libraries</id>
+                <phase>prepare-package</phase>
+                <goals>
+                  <goal>build-classpath</goal>
+                </goals>
+                <configuration>
+                  <includeScope>runtime</includeScope>
+                  <outputFile>${project.build.directory}/runtime.classpath</outputFile>
+                </configuration>
+              </execution>
+            </executions>
+          </plugin>
+          <plugin>
+            <groupId>org.codehaus.mojo</groupId>
+            <artifactId>exec-maven-plugin</artifactId>
+            <version>3.6.4</version>
+            <executions>
+              <execution>
+                <id>assemble</id>
+                <phase>package</phase>
+                <goals>
+                  <goal>exec</goal>
+                </goals>
+                <configuration>
+                  <executable>${project.basedir}/packaging/assemble</executable>
+                  <environmentVariables>
+                    <JAVA_HOME>${java.home}</JAVA_HOME>
+                    <VERSION>${project.version}</VERSION>
+                    <JACKSON_VERSION>${jackson.version}</JACKSON_VERSION>
+                    <TIMESTAMP>${project.build.outputTimestamp}</TIMESTAMP>
+                    <MAINTAINER>${deb.maintainer}</MAINTAINER>
+                  </environmentVariables>
+                </configuration>
+              </execution>
+            </executions>
+          </plugin>
+          <plugin>
+            <groupId>org.vafer</groupId>
+            <artifactId>jdeb</artifactId>
+            <version>1.15</version>
+            <executions>
+              <execution>
+                <phase>package</phase>
+                <goals>
+                  <goal>jdeb</goal>
+                </goals>
+                <configuration>
+                  <controlDir>${project.basedir}/packaging/debian/control</controlDir>
+                  <attach>false</attach>
+                  <dataSet>
+                    <data>
+                      <type>archive</type>
+                      <src>${project.build.directory}/dist/debian.tar</src>
+                    </data>
+                  </dataSet>
+                </configuration>
+              </execution>
+            </executions>
           </plugin>
         </plugins>
       </build>

@@ -18,15 +18,17 @@ newest_java_home() {
       best=$release found=$folder
     fi
   done
-  [ "$best" -ge 17 ] || die "needs a JDK 17 or newer, and found none. On Debian: apt-get install openjdk-17-jdk-headless"
+  [ "$best" -ge 17 ] ||
+    die "found no Java 17 or newer. Set QUORATE_JAVA_HOME, or on Debian install default-jre-headless (default-jdk-headless to build)."
   printf '%s\n' "$found"
 }
 
 # Sets java_home and release, and options to what every program of ours needs on that release.
 choose_java() {
-  java_home=${QUORATE_JAVA_HOME:-$(newest_java_home)}
+  java_home=${QUORATE_JAVA_HOME:-$(newest_java_home)} || exit
   release=$(release_of "$java_home")
-  [ -n "$release" ] || die "$java_home is no JDK (QUORATE_JAVA_HOME)"
+  [ -n "$release" ] || die "$java_home is not a Java runtime: it lacks bin/java or the file 'release'. Correct QUORATE_JAVA_HOME."
+  [ "$release" -ge 17 ] || die "$java_home is older than Java 17. Correct QUORATE_JAVA_HOME."
   options=(-XX:+UseSerialGC)
   [ "$release" -lt 24 ] || options+=(--enable-native-access=ALL-UNNAMED --sun-misc-unsafe-memory-access=allow)
 }

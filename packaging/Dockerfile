@@ -1,0 +1,30 @@
+# The build context is the unpacked tarball, which contains this file.
+ARG BASE=debian:12-slim
+FROM ${BASE}
+
+# curl is for hooks. tini reaps the processes that hooks leave behind.
+RUN apt-get update \
+    && apt-get install --yes --no-install-recommends default-jre-headless curl procps tini \
+    && rm -rf /var/lib/apt/lists/* \
+    && groupadd --gid 10001 quorate \
+    && useradd --uid 10001 --gid 10001 --home-dir /var/lib/quorate --shell /usr/sbin/nologin quorate \
+    && install -d -o quorate -g quorate /var/lib/quorate /var/cache/quorate
+
+COPY bin /opt/quorate/bin
+COPY lib /opt/quorate/lib
+COPY LICENSE NOTICE THIRD-PARTY-NOTICES /opt/quorate/
+
+ENV PATH=/opt/quorate/bin:/usr/local/bin:/usr/bin:/bin \
+    LANG=C.UTF-8 \
+    QUORATE_CACHE=/var/cache/quorate \
+    QUORATE_JAVA_OPTS=-XX:MaxRAMPercentage=50
+USER 10001:10001
+WORKDIR /var/lib/quorate
+
+# Creates both CDS archives now, because the root file system may be read-only later.
+RUN quorate-client help >/dev/null && quorate warm-up
+
+VOLUME /var/lib/quorate
+EXPOSE 3000 10008
+ENTRYPOINT ["tini", "--", "quorate"]
+CMD ["server", "--config", "/etc/quorate/quorate.conf.json"]

@@ -1,0 +1,48 @@
+{{/* A StatefulSet's name must leave room for the revision hash in a 63-character label. */}}
+{{- define "quorate.name" -}}
+{{ ternary .Release.Name (printf "%s-quorate" .Release.Name) (contains "quorate" .Release.Name) | trunc 52 | trimSuffix "-" }}
+{{- end }}
+
+{{- define "quorate.peerDomain" -}}
+{{ include "quorate.name" . }}-peers.{{ .Release.Namespace }}.svc.{{ .Values.clusterDomain }}
+{{- end }}
+
+{{- define "quorate.selector" -}}
+app.kubernetes.io/name: quorate
+app.kubernetes.io/instance: {{ .Release.Name | quote }}
+{{- end }}
+
+{{- define "quorate.labels" -}}
+{{ include "quorate.selector" . }}
+app.kubernetes.io/version: {{ .Chart.AppVersion | quote }}
+app.kubernetes.io/managed-by: {{ .Release.Service }}
+{{- end }}
+
+{{- define "quorate.config" -}}
+{{- $domain := include "quorate.peerDomain" . }}
+{{- $nodes := list }}
+{{- range until (int .Values.replicas) }}
+{{- $nodes = append $nodes (printf "%s-%d.%s" (include "quorate.name" $) . $domain) }}
+{{- end }}
+{{- $config := dict
+  "ListenAddress" ":3000"
+  "BackendDB" "sqlite"
+  "SQLite3DataFile" "/var/lib/quorate/quorate.db"
+  "MySQLTopologyPassword" "${env:QUORATE_TOPOLOGY_PASSWORD}"
+  "AuthenticationMethod" "basic"
+  "HTTPAuthPassword" "${env:QUORATE_AUTH_PASSWORD}"
+  "RaftEnabled" true
+  "RaftDataDir" "/var/lib/quorate/raft"
+  "RaftBind" "0.0.0.0"
+  "RaftAdvertise" (printf "${env:POD_NAME}.%s" $domain)
+  "RaftNodes" $nodes }}
+{{- if .Values.tlsSecret }}
+{{- $config = merge $config (dict
+  "UseSSL" true
+  "RaftTLSEnabled" true
+  "SSLCertFile" "/etc/quorate-tls/tls.crt"
+  "SSLPrivateKeyFile" "/etc/quorate-tls/tls.key"
+  "SSLCAFile" "/etc/quorate-tls/ca.crt") }}
+{{- end }}
+{{- mergeOverwrite $config .Values.config | toPrettyJson }}
+{{- end }}

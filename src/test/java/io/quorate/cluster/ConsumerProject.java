@@ -1,0 +1,66 @@
+package io.quorate.cluster;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.stream.Stream;
+
+/** A separate Maven project that depends on the client library. It builds offline, in its own local repository. */
+final class ConsumerProject {
+
+    private final Path folder;
+
+    ConsumerProject(Path folder) throws IOException {
+        this.folder = folder;
+        Commands.run("cp", "-r", "src/test/resources/packaging/consumer/.", folder.toString());
+        Path downloaded = Path.of(
+                System.getProperty("quorate.mavenRepository", System.getProperty("user.home") + "/.m2/repository"));
+        Path settings = Files.writeString(folder.resolve("settings.xml"), """
+                <settings><mirrors>
+                  <mirror><id>downloaded</id><mirrorOf>*,!quorate</mirrorOf><url>%s</url></mirror>
+                </mirrors></settings>
+                """.formatted(downloaded.toUri()));
+        Commands.run(
+                "env",
+                "-u",
+                "MAVEN_ARGS",
+                "MAVEN_OPTS=-XX:TieredStopAtLevel=1 -XX:+UseSerialGC",
+                "mvn",
+                "--batch-mode",
+                "--quiet",
+                "--lax-checksums",
+                "--file",
+                folder + "/pom.xml",
+                "--settings",
+                settings.toString(),
+                "--global-settings",
+                settings.toString(),
+                "-Dmaven.repo.local=" + folder.resolve("repository"),
+                "-Dquorate.repository=" + Distribution.clientRepository().toUri(),
+                "-Dquorate.version=" + Distribution.VERSION,
+                Distribution.mavenPlugin("maven-compiler-plugin") + ":compile",
+                Distribution.mavenPlugin("maven-dependency-plugin") + ":copy-dependencies",
+                "-Dmdep.stripVersion");
+    }
+
+    List<String> dependencies() throws IOException {
+        try (Stream<Path> jars = Files.list(folder.resolve("target/dependency"))) {
+            return jars.map(jar -> jar.getFileName().toString()).toList();
+        }
+    }
+
+    Process start(String nodes, String server) throws IOException {
+        return new ProcessBuilder(
+                        System.getProperty("java.home") + "/bin/java",
+                        "-XX:TieredStopAtLevel=1",
+                        "-cp",
+                        "target/classes:target/dependency/*",
+                        "example.Tagger",
+                        nodes,
+                        server)
+                .directory(folder.toFile())
+                .redirectErrorStream(true)
+                .start();
+    }
+}

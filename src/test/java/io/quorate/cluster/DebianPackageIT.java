@@ -1,0 +1,138 @@
+package io.quorate.cluster;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
+
+import io.quorate.sandbox.FreePort;
+import io.quorate.sandbox.SandboxTopology;
+import io.quorate.sandbox.ServerDistribution;
+import io.quorate.sandbox.TestServers;
+import java.io.BufferedReader;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Properties;
+import org.junit.jupiter.api.Test;
+
+/** Installs the package with dpkg in a {@link PrivateRoot}. No systemd runs there, so the test starts the unit's command. */
+class DebianPackageIT {
+
+    private static final String CONFIGURATION = "/etc/quorate.conf.json";
+    private static final String INSTALL = "dpkg --no-triggers --install /tmp/quorate.deb";
+
+    private final String address = "127.0.0.1:" + FreePort.take();
+
+    @Test
+    void lintianReportsNothing() {
+        Distribution.assumeInstalled("lintian");
+        Commands.Outcome lintian = Commands.outcome(List.of(
+                "lintian",
+                "--allow-root",
+                "--no-cfg",
+                "--fail-on",
+                "error,warning",
+                Distribution.debianPackage().toString()));
+        assertThat(lintian.status()).as(lintian.output()).isZero();
+    }
+
+    @Test
+    void failsOverAndKeepsItsDataThroughUpgradeRemovalAndPurge() throws IOException {
+        Distribution.assumeInstalled("dpkg");
+        Path deb = Distribution.debianPackage();
+        assumeTrue(
+                !Files.exists(Path.of(CONFIGURATION)) && !Files.exists(Path.of("/var/lib/quorate")),
+                "Quorate is installed on this machine; the test must not start a copy of that node");
+        try (PrivateRoot root = new PrivateRoot();
+                SandboxTopology servers = TestServers.topology(ServerDistribution.MYSQL_8_0)
+                        .replicas(2)
+                        .start()) {
+            Files.copy(deb, root.file("/tmp/quorate.deb"));
+            root.run("root", INSTALL);
+            checkInstallation(root);
+            String configuration = Files.readString(root.file(CONFIGURATION))
+                    .replace("127.0.0.1:3000", address)
+                    .replace("Password\": \"\"", "Password\": \"quorate\", \"MySQLHostnameResolveMethod\": \"none\"");
+            Files.writeString(root.file(CONFIGURATION), configuration);
+
+            String server = servers.replicas().get(0).key().toString();
+            withService(root, () -> {
+                servers.servers().forEach(each -> client(root, "discover " + each.key()));
+                client(root, "tag -i " + server + " --tag kept=yes");
+                awaitSuccess(root, "quorate-client -U http://" + address + " readiness " + server);
+                PackagedFailover.killPrimary(servers, () -> log(root));
+            });
+
+            root.run("root", INSTALL);
+            root.run("root", "dpkg --no-triggers --remove quorate; test ! -e /usr/share/quorate");
+            root.run("root", INSTALL);
+            assertThat(root.file(CONFIGURATION)).hasContent(configuration);
+            withService(
+                    root, () -> assertThat(client(root, "tags -i " + server)).contains("kept=yes"));
+
+            String checksums = "find /var/lib/quorate -type f -exec sha256sum {} +";
+            String data = root.run("quorate", checksums);
+            root.run("root", "dpkg --no-triggers --purge quorate");
+            assertThat(root.file(CONFIGURATION)).doesNotExist();
+            assertThat(root.run("quorate", checksums)).isNotEmpty().isEqualTo(data);
+        }
+    }
+
+    private static void checkInstallation(PrivateRoot root) {
+        assertThat(root.run("root", "stat -c '%U:%G %a' " + CONFIGURATION + " /etc/default/quorate /var/lib/quorate")
+                        .lines())
+                .containsExactly("root:quorate 640", "root:quorate 640", "quorate:quorate 750");
+        assertThat(root.run("nobody", "quorate --version")).contains(Distribution.VERSION);
+        assertThat(root.run("nobody", """
+                set +e
+                . /usr/share/bash-completion/completions/quorate
+                . /usr/share/bash-completion/completions/quorate-client
+                COMP_LINE='quorate check-c' COMP_WORDS=(quorate check-c) COMP_CWORD=1
+                _complete_quorate; echo "${COMPREPLY[@]}"
+                COMP_LINE='quorate-client readin' COMP_POINT=21
+                _quorate_client quorate-client; echo "${COMPREPLY[@]}"
+                """)).contains("check-config", "readiness");
+    }
+
+    private void withService(PrivateRoot root, Runnable test) throws IOException {
+        Properties unit = new Properties();
+        try (BufferedReader reader = Files.newBufferedReader(root.file("/lib/systemd/system/quorate.service"))) {
+            unit.load(reader);
+        }
+        Process node = new ProcessBuilder(root.command(
+                        unit.getProperty("User"),
+                        unit.getProperty("Environment"),
+                        Distribution.JAVA_OPTIONS,
+                        "sh",
+                        "-c",
+                        "cd " + unit.getProperty("WorkingDirectory") + " && exec " + unit.getProperty("ExecStart")))
+                .redirectErrorStream(true)
+                .redirectOutput(root.file("/tmp/service.log").toFile())
+                .start();
+        try {
+            awaitSuccess(root, "curl --silent --fail --max-time 10 http://" + address + "/api/leader-check");
+            test.run();
+            node.destroy();
+            PackagedFailover.await(() -> log(root), () -> !node.isAlive());
+            assertThat(node.exitValue()).as(log(root)).isZero();
+        } finally {
+            node.destroyForcibly();
+        }
+    }
+
+    private String client(PrivateRoot root, String arguments) {
+        return root.run("nobody", "quorate-client -U http://" + address + " " + arguments);
+    }
+
+    private static void awaitSuccess(PrivateRoot root, String script) {
+        PackagedFailover.await(
+                () -> script + "\n" + log(root),
+                () -> Commands.outcome(root.command("nobody", "sh", "-c", script))
+                                .status()
+                        == 0);
+    }
+
+    private static String log(PrivateRoot root) {
+        return root.run("root", "cat /tmp/service.log");
+    }
+}

@@ -1,0 +1,56 @@
+package io.quorate.cluster;
+
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
+
+import java.nio.file.Files;
+import java.nio.file.Path;
+import javax.xml.xpath.XPathExpressionException;
+import javax.xml.xpath.XPathFactory;
+import org.xml.sax.InputSource;
+
+/** The output of {@code mvn -Pdist package}. A test that needs a missing file or tool is skipped. */
+final class Distribution {
+
+    static final String VERSION = fromPom("/*/*[name()='version']");
+
+    /** Saves CPU time in short-lived nodes. */
+    static final String JAVA_OPTIONS = "QUORATE_JAVA_OPTS=-XX:TieredStopAtLevel=1 -Dquorate.rehearsal=false";
+
+    private Distribution() {}
+
+    static Path tarball() {
+        return built("quorate-" + VERSION + ".tar.gz");
+    }
+
+    static Path debianPackage() {
+        return built("quorate_" + VERSION.replace("-SNAPSHOT", "~snapshot") + "_all.deb");
+    }
+
+    static Path clientRepository() {
+        return built("client-repository");
+    }
+
+    /** The coordinates of a plugin that Quorate's own build has downloaded. */
+    static String mavenPlugin(String name) {
+        return "org.apache.maven.plugins:" + name + ":"
+                + fromPom("//*[*[name()='artifactId']='" + name + "']/*[name()='version']");
+    }
+
+    static void assumeInstalled(String program) {
+        assumeTrue(Commands.succeeds("sh", "-c", "command -v " + program), program + " is not installed");
+    }
+
+    private static Path built(String name) {
+        Path file = Path.of("target", name).toAbsolutePath();
+        assumeTrue(Files.exists(file), file + " is not built; add -Pdist");
+        return file;
+    }
+
+    private static String fromPom(String path) {
+        try {
+            return XPathFactory.newInstance().newXPath().evaluate(path, new InputSource("pom.xml"));
+        } catch (XPathExpressionException e) {
+            throw new IllegalStateException("Cannot read " + path + " from pom.xml", e);
+        }
+    }
+}

@@ -1,0 +1,174 @@
+package io.quorate.cluster;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.function.Supplier;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.Assumptions;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Validates the chart against a real API server, and runs its pod specification as plain processes. */
+@Tag("long")
+class HelmChartIT {
+
+    private static final String CHART = "packaging/helm/quorate";
+    private static final String REQUIRED = "--set=image.repository=quorate,credentialsSecret=credentials";
+    private static final String DOMAIN = ".quorate-peers.databases.svc.cluster.local";
+    private static final String USER = "10001:10001";
+
+    @TempDir
+    private static Path folder;
+
+    private static KubernetesApi api;
+
+    @BeforeAll
+    static void install() throws IOException, InterruptedException {
+        api = new KubernetesApi(folder);
+        api.start();
+        api.run("helm", "install", "quorate", CHART, REQUIRED);
+        api.run("helm", "upgrade", "quorate", CHART, REQUIRED, "--set=tlsSecret=tls");
+    }
+
+    @AfterAll
+    static void stop() {
+        api.close();
+    }
+
+    @Test
+    void passesStrictValidationAndTheRestrictedPodSecurityStandard() throws IOException {
+        api.run("helm", "lint", "--strict", CHART, REQUIRED);
+        String manifests = render("replicas=3");
+        validate(manifests);
+        validate(render("replicas=5,tlsSecret=tls,storage.className=fast,onePodPerHost=false,networkPolicy=false,"
+                + "zoneSpread=ScheduleAnyway,podAnnotations.a=b,nodeSelector.a=b,extraEnv[0].name=A,extraEnv[0].value=b,"
+                + "extraVolumes[0].name=hooks,extraVolumes[0].configMap.name=hooks,"
+                + "extraVolumeMounts[0].name=hooks,extraVolumeMounts[0].mountPath=/hooks"));
+
+        assertThatThrownBy(() -> validate(manifests.replace("minReadySeconds", "minReady")))
+                .hasMessageContaining("spec.minReady");
+        assertThatThrownBy(() -> validate(manifests.replace("runAsNonRoot: true", "")))
+                .hasMessageContaining("runAsNonRoot");
+    }
+
+    @Test
+    void rejectsBadValues() {
+        for (String value :
+                List.of("replicas=2", "replica=3", "credentialsSecret=", "image.repository=", "zoneSpread=no")) {
+            assertThatThrownBy(() -> render(value)).as(value).isInstanceOf(IllegalStateException.class);
+        }
+    }
+
+    @Test
+    void theBudgetTheSpreadAndTheServicesSelectThePods() throws IOException {
+        JsonNode set = api.get("statefulset/quorate").path("spec");
+        JsonNode budget = api.get("poddisruptionbudget/quorate").path("spec");
+        JsonNode peers = api.get("service/" + set.path("serviceName").asText()).path("spec");
+        assertThat(List.of(
+                        budget.at("/selector/matchLabels"),
+                        peers.path("selector"),
+                        api.get("service/quorate").at("/spec/selector"),
+                        set.at("/template/spec/topologySpreadConstraints/0/labelSelector/matchLabels")))
+                .containsOnly(set.at("/selector/matchLabels"));
+        assertThat(budget.path("maxUnavailable").asInt()).isOne();
+        assertThat(peers.path("publishNotReadyAddresses").asBoolean()).isTrue();
+        assertThat(set.path("podManagementPolicy").asText()).isEqualTo("Parallel");
+    }
+
+    @Test
+    void podsAreReadyOnlyWithAQuorum() throws IOException, InterruptedException {
+        NamespaceNetwork.unavailable().ifPresent(Assumptions::abort);
+        JsonNode container = api.get("statefulset/quorate").at("/spec/template/spec/containers/0");
+        Certificates.Issued tls = new Certificates(folder).certificate("kubernetes", "pods", "DNS:*" + DOMAIN);
+        List<Process> pods = new ArrayList<>();
+        List<List<String>> probes = new ArrayList<>();
+        Supplier<String> log = () -> Commands.run("tail", "-n", "40", folder + "/pods.log");
+        try (Network network = NamespaceNetwork.open(3);
+                PrivateRoot first = new PrivateRoot();
+                PrivateRoot second = new PrivateRoot();
+                PrivateRoot third = new PrivateRoot()) {
+            for (PrivateRoot root : List.of(first, second, third)) {
+                provision(root, network, tls);
+                List<String> prefix =
+                        new ArrayList<>(network.places().get(pods.size()).prefix());
+                prefix.addAll(root.command(USER, environment(container, "quorate-" + pods.size())));
+                probes.add(append(prefix, container.at("/readinessProbe/exec/command")));
+                prefix.add("quorate");
+                pods.add(new ProcessBuilder(append(prefix, container.path("args")))
+                        .redirectErrorStream(true)
+                        .redirectOutput(ProcessBuilder.Redirect.appendTo(
+                                folder.resolve("pods.log").toFile()))
+                        .start());
+            }
+            for (List<String> probe : probes) {
+                PackagedFailover.await(log, () -> Commands.outcome(probe).status() == 0);
+            }
+            pods.get(1).destroyForcibly();
+            pods.get(2).destroyForcibly();
+            PackagedFailover.await(log, () -> Commands.outcome(probes.get(0)).status() == 1);
+            assertThat(pods.get(0).isAlive()).isTrue();
+        } finally {
+            pods.forEach(Process::destroyForcibly);
+        }
+    }
+
+    /** Provides what the image, the volumes and the cluster's DNS would. */
+    private static void provision(PrivateRoot root, Network network, Certificates.Issued tls) throws IOException {
+        root.unpack("/opt/quorate");
+        root.run(
+                "root",
+                "for d in /etc/quorate /etc/quorate-tls /var/lib/quorate; do mount -t tmpfs -o X-mount.mkdir tmpfs $d; done");
+        Files.writeString(
+                root.file("/etc/quorate/quorate.conf.json"),
+                api.get("configmap/quorate").at("/data/quorate.conf.json").asText());
+        Files.copy(tls.chain(), root.file("/etc/quorate-tls/tls.crt"));
+        Files.copy(tls.key(), root.file("/etc/quorate-tls/tls.key"));
+        Files.copy(tls.authority(), root.file("/etc/quorate-tls/ca.crt"));
+        root.run("root", "chown -R " + USER + " /etc/quorate-tls");
+        for (int i = 0; i < network.places().size(); i++) {
+            root.run("root", "echo " + network.places().get(i).inner() + " quorate-" + i + DOMAIN + " >>/etc/hosts");
+        }
+    }
+
+    private static String[] environment(JsonNode container, String pod) {
+        List<String> variables =
+                new ArrayList<>(List.of("PATH=/opt/quorate/bin:/usr/bin:/bin", Distribution.JAVA_OPTIONS));
+        for (JsonNode variable : container.path("env")) {
+            String reference = variable.path("valueFrom").has("fieldRef") ? pod : "a \"secret\"";
+            variables.add(variable.path("name").asText() + "="
+                    + variable.path("value").asText(reference).replace("$(POD_NAME)", pod));
+        }
+        return variables.toArray(String[]::new);
+    }
+
+    private static List<String> append(List<String> prefix, JsonNode words) {
+        return Stream.concat(prefix.stream(), words.valueStream().map(JsonNode::asText))
+                .toList();
+    }
+
+    /** Uses the longest release name that Helm accepts. */
+    private static String render(String values) {
+        return api.run("helm", "template", "x".repeat(53), CHART, REQUIRED, "--set=" + values);
+    }
+
+    private static void validate(String manifests) throws IOException {
+        Path file = Files.writeString(folder.resolve("manifests.yaml"), manifests);
+        api.run(
+                "kubectl",
+                "create",
+                "--dry-run=server",
+                "--validate=strict",
+                "--warnings-as-errors",
+                "--filename=" + file);
+    }
+}

@@ -1,0 +1,105 @@
+package io.quorate.cluster;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.ObjectMapper;
+import io.quorate.sandbox.FreePort;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.UUID;
+import java.util.stream.Stream;
+
+/** etcd and kube-apiserver on loopback, without controllers or kubelets. Its clients ignore the user's own clusters. */
+final class KubernetesApi implements AutoCloseable {
+
+    private final Path folder;
+    private final List<Process> processes = new ArrayList<>();
+
+    KubernetesApi(Path folder) {
+        this.folder = folder;
+    }
+
+    void start() throws IOException, InterruptedException {
+        List.of("etcd", "kube-apiserver", "kubectl", "helm").forEach(Distribution::assumeInstalled);
+        Certificates certificates = new Certificates(folder);
+        certificates.authority("kubernetes");
+        Certificates.Issued tls = certificates.certificate("kubernetes", "api", "IP:127.0.0.1");
+        String token = UUID.randomUUID().toString();
+        Files.writeString(folder.resolve("tokens"), token + ",test,test,system:masters\n");
+        int port = FreePort.take();
+        Files.writeString(folder.resolve("kubeconfig"), """
+                apiVersion: v1
+                kind: Config
+                clusters: [{name: test, cluster: {server: "https://127.0.0.1:%d", certificate-authority: "%s"}}]
+                users: [{name: test, user: {token: "%s"}}]
+                contexts: [{name: test, context: {cluster: test, user: test, namespace: databases}}]
+                current-context: test
+                """.formatted(port, tls.authority(), token));
+        String etcd = "http://127.0.0.1:" + FreePort.take();
+        String peer = "http://127.0.0.1:" + FreePort.take();
+        spawn(
+                "etcd",
+                "--listen-client-urls=" + etcd,
+                "--advertise-client-urls=" + etcd,
+                "--listen-peer-urls=" + peer,
+                "--initial-advertise-peer-urls=" + peer,
+                "--initial-cluster=default=" + peer);
+        spawn(
+                "kube-apiserver",
+                "--etcd-servers=" + etcd,
+                "--bind-address=127.0.0.1",
+                "--advertise-address=127.0.0.1",
+                "--endpoint-reconciler-type=none",
+                "--secure-port=" + port,
+                "--tls-cert-file=" + tls.chain(),
+                "--tls-private-key-file=" + tls.key(),
+                "--token-auth-file=tokens",
+                "--authorization-mode=RBAC",
+                "--service-account-issuer=https://127.0.0.1",
+                "--service-account-key-file=" + tls.chain(),
+                "--service-account-signing-key-file=" + tls.key());
+        PackagedFailover.await(
+                () -> Commands.run("tail", folder + "/etcd.log", folder + "/kube-apiserver.log"),
+                () -> Commands.outcome(isolated("kubectl", "get", "--raw=/readyz"))
+                                .status()
+                        == 0);
+        run("kubectl", "create", "namespace", "databases");
+        run("kubectl", "label", "namespace", "databases", "pod-security.kubernetes.io/warn=restricted");
+    }
+
+    /** Runs kubectl or helm, which must succeed. */
+    String run(String... words) {
+        return Commands.run(isolated(words).toArray(String[]::new));
+    }
+
+    JsonNode get(String resource) throws IOException {
+        return new ObjectMapper().readTree(run("kubectl", "get", resource, "--output=json"));
+    }
+
+    private List<String> isolated(String... words) {
+        return Stream.concat(
+                        Stream.of(
+                                "env",
+                                "-i",
+                                "PATH=" + System.getenv("PATH"),
+                                "HOME=" + folder,
+                                "KUBECONFIG=" + folder + "/kubeconfig"),
+                        Stream.of(words))
+                .toList();
+    }
+
+    private void spawn(String... words) throws IOException {
+        processes.add(new ProcessBuilder(isolated(words))
+                .directory(folder.toFile())
+                .redirectErrorStream(true)
+                .redirectOutput(folder.resolve(words[0] + ".log").toFile())
+                .start());
+    }
+
+    @Override
+    public void close() {
+        processes.forEach(process -> process.destroyForcibly().onExit().join());
+    }
+}

@@ -1,0 +1,56 @@
+package io.quorate.cluster;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.quorate.sandbox.SandboxServer;
+import io.quorate.sandbox.SandboxTopology;
+import java.time.Duration;
+import java.util.List;
+import java.util.function.BooleanSupplier;
+import java.util.function.Supplier;
+import org.awaitility.Awaitility;
+
+/** Checks a failover on the MySQL servers themselves. */
+final class PackagedFailover {
+
+    private static final Duration TIMEOUT = Duration.ofMinutes(2);
+
+    private PackagedFailover() {}
+
+    /** Returns the only writable server, once all survivors have a write from before and from after the failover. */
+    static SandboxServer killPrimary(SandboxTopology servers, Supplier<String> log) {
+        servers.primary().execute("CREATE DATABASE packaged_before");
+        servers.awaitCaughtUp(TIMEOUT);
+        servers.primary().kill();
+        await(log, () -> !writable(servers).isEmpty());
+        SandboxServer primary = writable(servers).get(0);
+        primary.execute("CREATE DATABASE packaged_after");
+        for (SandboxServer server : servers.replicas()) {
+            await(
+                    log,
+                    () -> server.queryOne(
+                                    "SELECT COUNT(*) FROM information_schema.schemata WHERE schema_name LIKE 'packaged%'")
+                            .orElseThrow()
+                            .equals("2"));
+        }
+        assertThat(writable(servers)).containsExactly(primary);
+        return primary;
+    }
+
+    /** Polls slowly, because conditions start processes. A timeout reports the log. */
+    static void await(Supplier<String> log, BooleanSupplier condition) {
+        Awaitility.await()
+                .atMost(TIMEOUT)
+                .pollDelay(Duration.ZERO)
+                .pollInterval(Duration.ofMillis(700))
+                .untilAsserted(
+                        () -> assertThat(condition.getAsBoolean()).as(log).isTrue());
+    }
+
+    private static List<SandboxServer> writable(SandboxTopology servers) {
+        return servers.replicas().stream()
+                .filter(server ->
+                        server.queryOne("SELECT @@read_only").orElseThrow().equals("0"))
+                .toList();
+    }
+}

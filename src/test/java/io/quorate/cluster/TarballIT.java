@@ -1,0 +1,117 @@
+package io.quorate.cluster;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.quorate.sandbox.SandboxServer;
+import io.quorate.sandbox.ServerDistribution;
+import io.quorate.sandbox.TestServers;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import java.util.zip.ZipEntry;
+import java.util.zip.ZipFile;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** The tarball, run read-only by a user without a home directory, and the client library against those nodes. */
+class TarballIT {
+
+    private static final String HOME = "/opt/with space/quorate";
+
+    @Test
+    void threeNodesServeALibraryUserAcrossALeaderChangeAndFailOver(@TempDir Path project) throws IOException {
+        try (PrivateRoot root = new PrivateRoot()) {
+            root.unpack(HOME);
+            root.run("root", "test ! -e '" + Path.of("pom.xml").toRealPath() + "'; ! command -v mvn javac");
+            ConsumerProject consumer = new ConsumerProject(project);
+            assertThat(consumer.dependencies())
+                    .containsExactlyInAnyOrder(
+                            "quorate-client.jar",
+                            "jackson-databind.jar",
+                            "jackson-core.jar",
+                            "jackson-annotations.jar");
+
+            NodeOptions options =
+                    new NodeOptions(root.command("nobody", Distribution.JAVA_OPTIONS, HOME + "/bin/quorate"), Map.of());
+            try (MonitoredCluster cluster = new MonitoredCluster(
+                    TestServers.topology(ServerDistribution.MYSQL_8_0), "quorate-raft.conf.json", options)) {
+                NodeGroup group = cluster.group();
+                for (ClusterNode node : group.nodes()) {
+                    Files.createDirectories(node.data());
+                }
+                root.share(group.node(0).data().resolve("../..").normalize(), "nobody");
+                cluster.start(ClusterNode::start);
+                String nodes = group.nodes().stream().map(TarballIT::url).collect(Collectors.joining(" "));
+
+                SandboxServer primary = PackagedFailover.killPrimary(cluster.servers(), group::ends);
+                cluster.awaitRecovery(cluster.servers().primary(), primary);
+                assertThat(root.run("nobody", "'%s/bin/quorate-client' -U '%s' all-instances".formatted(HOME, nodes)))
+                        .contains(primary.key().toString());
+
+                tagAcrossALeaderChange(consumer.start(nodes, primary.key().toString()), group);
+            }
+        }
+    }
+
+    @Test
+    void theClientLibraryHasSourcesAndJavadocAndNoServerClasses() throws IOException {
+        assertThat(entries(".jar"))
+                .contains("io/quorate/client/QuorateClient.class")
+                .allMatch(name -> name.startsWith("io/quorate/client/") || name.startsWith("META-INF/"));
+        assertThat(entries("-sources.jar")).contains("io/quorate/client/QuorateClient.java");
+        assertThat(entries("-javadoc.jar")).contains("io/quorate/client/QuorateClient.html");
+    }
+
+    @Test
+    void everyLibraryHasALicenceNotice(@TempDir Path folder) throws IOException {
+        Commands.run("tar", "-xzf", Distribution.tarball().toString(), "-C", folder.toString(), "--strip-components=1");
+        List<String> notices = Files.readAllLines(folder.resolve("THIRD-PARTY-NOTICES"));
+        try (Stream<Path> jars = Files.list(folder.resolve("lib/third-party"))) {
+            assertThat(jars.map(jar -> jar.getFileName().toString()))
+                    .isNotEmpty()
+                    .allMatch(notices::contains);
+        }
+        Path unknown = Files.copy(folder.resolve("lib/quorate-client.jar"), folder.resolve("unknown-1.jar"));
+        assertThat(Commands.succeeds("packaging/licenses/notices", unknown.toString()))
+                .isFalse();
+    }
+
+    private static void tagAcrossALeaderChange(Process consumer, NodeGroup group) throws IOException {
+        try {
+            assertThat(tag(consumer, "a=before")).endsWith(" [a=before]");
+            ClusterNode leader = group.leader();
+            leader.kill();
+            assertThat(tag(consumer, "b=after"))
+                    .endsWith(" [a=before, b=after]")
+                    .doesNotStartWith(url(leader));
+        } finally {
+            consumer.destroyForcibly();
+        }
+    }
+
+    private static String tag(Process consumer, String tag) throws IOException {
+        consumer.outputWriter(UTF_8).append(tag).append('\n').flush();
+        return consumer.inputReader(UTF_8).readLine();
+    }
+
+    private static String url(ClusterNode node) {
+        return "http://" + node.http().getHostString() + ":" + node.http().getPort();
+    }
+
+    private static List<String> entries(String suffix) throws IOException {
+        Path jar = Distribution.clientRepository()
+                .resolve("io/quorate/quorate-client/%1$s/quorate-client-%1$s%2$s"
+                        .formatted(Distribution.VERSION, suffix));
+        try (ZipFile zip = new ZipFile(jar.toFile())) {
+            return zip.stream()
+                    .filter(entry -> !entry.isDirectory())
+                    .map(ZipEntry::getName)
+                    .toList();
+        }
+    }
+}
