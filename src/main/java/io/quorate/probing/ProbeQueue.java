@@ -23,6 +23,7 @@ public final class ProbeQueue {
     private static final int RETRY_CONCURRENCY = 150;
     private static final int MIN_ALLOWANCE = 10;
     private static final int MAX_ALLOWANCE = 5_000;
+    private static final int MAX_MISSED_TICKS = 5;
     private static final Duration TOLERATED_LAG = Duration.ofMillis(40);
     private static final Duration LATE = Duration.ofSeconds(1);
     private static final int TICKS_UNTIL_OVERLOADED = 60;
@@ -35,6 +36,7 @@ public final class ProbeQueue {
     private boolean isPacing;
     private int allowance = 2 * MIN_ALLOWANCE;
     private int lateTicks;
+    private long tickedAt;
     private volatile boolean isOverloaded;
 
     /** One call, waiting or running. */
@@ -113,15 +115,20 @@ public final class ProbeQueue {
     }
 
     private synchronized void adapt(Duration lag) {
+        // A late tick makes up for some that it has missed, so that a starved timer does not stop probing.
+        long now = nanoTime.getAsLong();
+        int missed =
+                isPacing ? (int) Math.max(0, Math.min(MAX_MISSED_TICKS, (now - tickedAt) / TICK.toNanos() - 1)) : 0;
+        tickedAt = now;
         isPacing = true;
         boolean isLate = lag.compareTo(LATE) > 0;
         boolean isExhausted = false;
         for (Lane lane : lanes) {
             isExhausted |= lane.priority.isPaced() && lane.startedInTick >= allowance;
-            lane.startedInTick = 0;
+            lane.startedInTick = -missed * MIN_ALLOWANCE;
             isLate |= (!lane.priority.isPaced() || lane.priority == Priority.ROUTINE)
                     && !lane.waiting.isEmpty()
-                    && nanoTime.getAsLong() - lane.waiting.iterator().next().queuedAt > LATE.toNanos();
+                    && now - lane.waiting.iterator().next().queuedAt > LATE.toNanos();
         }
         if (lag.compareTo(TOLERATED_LAG) > 0) {
             allowance = Math.max(MIN_ALLOWANCE, allowance * 3 / 4);

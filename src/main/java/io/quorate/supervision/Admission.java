@@ -10,6 +10,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;
 import java.util.HashSet;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
@@ -30,6 +31,9 @@ final class Admission {
     /** How long a server that was dismissed is not looked at again on the word of its source. */
     private static final Duration DISMISSED_FOR = Duration.ofHours(1);
 
+    private static final int MAX_OPEN = 2;
+    private static final int MAX_BATCH = 1_000;
+
     /** Takes what was proposed, to say later that it has ended. */
     interface Proposals {
         void add(CompletionStage<?> outcome, Set<InstanceKey> keys);
@@ -41,6 +45,8 @@ final class Admission {
     private final Proposals proposals;
     private final Set<InstanceKey> proposed = new HashSet<>();
     private final Set<InstanceKey> logged = new HashSet<>();
+    private final Set<InstanceKey> unsent = new LinkedHashSet<>();
+    private int open;
 
     Admission(ReplicatedLog log, Supplier<DiscoverySettings> settings, InstantSource clock, Proposals proposals) {
         this.log = log;
@@ -61,8 +67,22 @@ final class Admission {
                 || state.fleet().known().contains(key)
                 || state.fleet().isForgottenAt(key, now)
                 || !proposed.add(key));
-        if (!found.isEmpty()) {
-            propose(new FleetChange.Discover(new TreeSet<>(found)), found);
+        unsent.addAll(found);
+        proposeUnsent();
+    }
+
+    /** While a few proposals are open, further servers gather, so that a large fleet is discovered in few commits. */
+    private void proposeUnsent() {
+        if (unsent.isEmpty() || open >= MAX_OPEN) {
+            return;
+        }
+        Set<InstanceKey> taken = unsent.stream().limit(MAX_BATCH).collect(Collectors.toSet());
+        unsent.removeAll(taken);
+        proposed.removeAll(taken);
+        taken.removeIf(key -> log.state().fleet().isForgottenAt(key, clock.instant()));
+        if (!taken.isEmpty() && log.leadership().isLeader()) {
+            proposed.addAll(taken);
+            propose(new FleetChange.Discover(new TreeSet<>(taken)), taken);
         }
     }
 
@@ -102,11 +122,14 @@ final class Admission {
     }
 
     private void propose(FleetChange change, Set<InstanceKey> keys) {
+        open++;
         proposals.add(log.propose(change), keys);
     }
 
     /** What was proposed for these has been decided, or has failed. */
     void ended(Set<InstanceKey> keys) {
         proposed.removeAll(keys);
+        open--;
+        proposeUnsent();
     }
 }

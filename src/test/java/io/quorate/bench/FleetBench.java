@@ -103,6 +103,9 @@ public final class FleetBench {
             ClusterNode leader = group.leader();
             try {
                 int size = fleet.servers(cluster -> true).size();
+                Report.line("leader elected after %.1f s", since(began));
+                await(group, "discovery", () -> fleet.probed() >= size / 2);
+                Report.line("half of the servers probed after %.1f s", since(began));
                 await(group, "discovery", () -> fleet.probed() == size);
                 Report.line(
                         "all servers probed %.1f s after the start; leader: node %d, pid %d",

@@ -1,7 +1,11 @@
 package io.quorate.probing;
 
+import static org.assertj.core.api.Assertions.assertThat;
+
 import akka.actor.testkit.typed.javadsl.ActorTestKit;
+import akka.actor.testkit.typed.javadsl.ManualTime;
 import akka.actor.typed.ActorRef;
+import akka.actor.typed.DispatcherSelector;
 import io.quorate.model.InstanceKey;
 import io.quorate.model.Observation;
 import io.quorate.mysql.ServerGateway;
@@ -9,10 +13,14 @@ import io.quorate.mysql.ServerGateways;
 import java.time.Duration;
 import java.time.InstantSource;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.Callable;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.Test;
@@ -45,9 +53,8 @@ class FleetTest {
         return line;
     }
 
-    @Test
-    void aPrimaryWhoseProberFailedIsPulsedAgainOverANewLine() {
-        ServerGateways gateways = new ServerGateways() {
+    private ServerGateways gateways() {
+        return new ServerGateways() {
             @Override
             public ServerGateway forProbing(InstanceKey key) {
                 return line(key);
@@ -63,8 +70,43 @@ class FleetTest {
                 throw new AssertionError("nobody looks");
             }
         };
+    }
+
+    @Test
+    void firstProbesOfALargeFleetAreSpreadByCluster() {
+        ActorTestKit manual =
+                ActorTestKit.create(ManualTime.config().withFallback(ActorTestKit.applicationTestConfig()));
+        try {
+            Set<InstanceKey> probed = ConcurrentHashMap.newKeySet();
+            ProbeServices services = new ProbeServices(
+                    seen -> probed.add(seen.key()),
+                    () -> Settings.DEFAULT,
+                    new ProbeQueue(() -> Settings.DEFAULT, Runnable::run, Runnable::run, () -> 0),
+                    ProbeSharing.NONE,
+                    key -> Optional.of(key.host()),
+                    InstantSource.system());
+            manual.spawn(
+                            Fleet.create(gateways(), services),
+                            DispatcherSelector.fromConfig("akka.test.calling-thread-dispatcher"))
+                    .tell(new Fleet.Watch(IntStream.range(0, 200)
+                            .mapToObj(i -> new InstanceKey("db" + i / 2, 1 + i % 2))
+                            .collect(Collectors.toSet())));
+
+            ManualTime.get(manual.system()).timePasses(Duration.ofSeconds(1));
+            assertThat(probed)
+                    .hasSizeBetween(60, 140)
+                    .allMatch(key -> probed.contains(new InstanceKey(key.host(), 3 - key.port())));
+            ManualTime.get(manual.system()).timePasses(Duration.ofSeconds(1));
+            assertThat(probed).hasSize(200);
+        } finally {
+            manual.shutdownTestKit();
+        }
+    }
+
+    @Test
+    void aPrimaryWhoseProberFailedIsPulsedAgainOverANewLine() {
         ActorRef<Fleet.Command> fleet =
-                KIT.spawn(Fleet.create(gateways, this::take, QUICK, Runnable::run, InstantSource.system()));
+                KIT.spawn(Fleet.create(gateways(), this::take, QUICK, Runnable::run, InstantSource.system()));
         fleet.tell(new Fleet.Watch(Set.of(DB1)));
         fleet.tell(new Fleet.Pulse(DB1, true));
         await(() -> !lines.isEmpty() && lines.get(0).pings.get() > 0);
