@@ -52,7 +52,9 @@
     <nullaway.version>0.14.3</nullaway.version>
     <palantir.version>2.103.0</palantir.version>
     <!-- Processes that run test classes at the same time; 1 for quiet surroundings. -->
-    <test.forks>2</test.forks>
+    <test.forks>3</test.forks>
+    <!-- Holds the data of the servers and nodes that integration tests start. -->
+    <test.tmp>${java.io.tmpdir}</test.tmp>
     <!-- On few cores, the optimising compiler and G1 cost a test JVM more time than they save. -->
     <test.options>-XX:+UseSerialGC -XX:TieredStopAtLevel=1 -XX:ReservedCodeCacheSize=160m -Dquorate.rehearsal=false</test.options>
     <!-- What runs integration tests, but for those of groups of processes. -->
@@ -531,7 +533,7 @@
         <version>3.6.1</version>
         <configuration>
           <trimStackTrace>false</trimStackTrace>
-          <argLine>${test.options}</argLine>
+          <argLine>${test.options} "-Djava.io.tmpdir=${test.tmp}"</argLine>
           <classesDirectory>${project.build.outputDirectory}</classesDirectory>
           <groups>${test.tags}</groups>
           <systemPropertyVariables>

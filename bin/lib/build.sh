@@ -7,7 +7,8 @@ quick_maven() (
   set -o pipefail
   cd "$1" || exit
   shift
-  mvn --batch-mode -Pquick "$@" 2>&1 9>&- | {
+  # This build is too short to gain from the optimising compiler.
+  MAVEN_OPTS="-XX:TieredStopAtLevel=1 -XX:ReservedCodeCacheSize=160m ${MAVEN_OPTS:-}" mvn --batch-mode -Pquick "$@" 2>&1 9>&- | {
     downloads=0
     while IFS= read -r line; do
       case $line in
