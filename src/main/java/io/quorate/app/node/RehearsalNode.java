@@ -56,6 +56,8 @@ final class RehearsalNode implements AutoCloseable {
               actor.default-dispatcher {
                 executor = thread-pool-executor
                 thread-pool-executor.fixed-pool-size = 4
+                # A late callback makes Akka start a new pool, which only this timeout ends.
+                thread-pool-executor.keep-alive-time = 1s
               }
             }
             """;

@@ -209,7 +209,7 @@ class FailoverRehearsalTest {
 
     private static void awaitNoThreads() {
         await().atMost(Duration.ofMinutes(1))
-                .until(() -> Thread.getAllStackTraces().keySet().stream()
+                .untilAsserted(() -> assertThat(Thread.getAllStackTraces().keySet())
                         .noneMatch(thread -> thread.getName().startsWith("rehearsal-")));
     }
 }
