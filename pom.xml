@@ -72,6 +72,12 @@
 
   <dependencyManagement>
     <dependencies>
+      <!-- The version of metrics-graphite; curator-test would select an older one. -->
+      <dependency>
+        <groupId>io.dropwizard.metrics</groupId>
+        <artifactId>metrics-core</artifactId>
+        <version>4.2.40</version>
+      </dependency>
       <dependency>
         <groupId>com.fasterxml.jackson</groupId>
         <artifactId>jackson-bom</artifactId>
