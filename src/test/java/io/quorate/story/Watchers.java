@@ -79,9 +79,18 @@ final class Watchers implements AutoCloseable {
 
     /** Has the leader do something; returns when it is done. */
     JsonNode command(String path) {
+        return command(path, 3);
+    }
+
+    /** Status 503 means that nothing was changed, as after an election, and that the client should repeat the request. */
+    private JsonNode command(String path, int attempts) {
         ClusterNode leader = group.leader();
         try (PlainHttp http = leader.connect(LONGEST_OPERATION)) {
-            JsonNode answer = JSON.readTree(http.get("/api/" + path).body());
+            PlainHttp.Answer response = http.get("/api/" + path);
+            if (response.status() == 503 && attempts > 1) {
+                return command(path, attempts - 1);
+            }
+            JsonNode answer = JSON.readTree(response.body());
             if (!answer.path("Code").asText().equals("OK")) {
                 throw new Refused(path + ": " + answer.path("Message").asText());
             }
