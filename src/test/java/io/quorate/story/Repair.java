@@ -83,9 +83,15 @@ final class Repair {
         } else if (rejoinsItself) {
             Scene.await(server + " rejoins automatically below " + primary, () -> follows(server));
         } else {
+            int leader = scene.watchers().group().leader().number();
+            Optional<String> refused = refusal("rejoin/" + servers);
+            if (refused.isPresent() && scene.watchers().group().leader().number() != leader) {
+                // An election ends an operation part-way, and the operator continues from there.
+                place(server);
+                return;
+            }
             // A replica that was away during the failover still follows the former primary.
-            refusal("rejoin/" + servers)
-                    .flatMap(rejoin -> refusal("relocate/" + servers).map(relocate -> rejoin + "; " + relocate))
+            refused.flatMap(rejoin -> refusal("relocate/" + servers).map(relocate -> rejoin + "; " + relocate))
                     .ifPresent(refusals -> Scene.require(follows(server), refusals));
         }
     }
