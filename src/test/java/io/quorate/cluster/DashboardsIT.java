@@ -141,8 +141,8 @@ class DashboardsIT {
         console.awaitScreen("Nothing matches");
         console.press("?");
         console.resize(50, 10);
-        console.awaitScreen("Keys", "\\A(.*\n){9}Esc back");
-        console.resize(110, 60);
+        console.awaitScreen("Keys", "\\A(.*\n){9}Esc back", "\\AQuorate.{42}>\n");
+        console.resize(TmuxConsole.COLUMNS, 60);
         console.press("n");
         console.awaitScreen("leader +up", "(?s)follower +up.*follower +up", "\\A(.*\n){59}Esc back");
         console.press("c", "Enter");

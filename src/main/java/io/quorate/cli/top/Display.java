@@ -62,6 +62,10 @@ final class Display implements AutoCloseable {
             graphics.putString(column, row, span.text());
             column += Columns.width(span.text());
         }
+        // Without a mark, a clipped port or number reads as a different, valid one.
+        if (firstColumn + Columns.width(line) > size().getColumns()) {
+            screen.newTextGraphics().putString(size().getColumns() - 1, row, ">", SGR.REVERSE);
+        }
     }
 
     private static void apply(Style.Tone tone, TextGraphics graphics) {

@@ -18,7 +18,7 @@ final class FrameLayout {
             Keys
               Up, Down, k, j     select or scroll
               PgUp, PgDn, g, G   by a page, to the top, to the end
-              Left, Right        scroll long lines
+              Left, Right        scroll long lines, which end in >
               Enter              open the cluster: topology, readiness, recovery
               /                  search this view
               Esc                clear the search, or go back

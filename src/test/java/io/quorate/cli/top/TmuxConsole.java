@@ -17,6 +17,9 @@ import java.util.stream.Stream;
 /** {@code quorate-client top} in a tmux server of its own. When it ends, the pane shows its exit code and the terminal mode. */
 public final class TmuxConsole implements AutoCloseable {
 
+    /** Fits every table even with the longest loopback addresses, which depend on the process ID. */
+    public static final int COLUMNS = 160;
+
     private final Path socket;
 
     /** @param variables {@code NAME=value} */
@@ -33,7 +36,7 @@ public final class TmuxConsole implements AutoCloseable {
                 sleep 120
                 """.formatted(
                         System.getProperty("java.home"), System.getProperty("java.class.path")));
-        tmux(List.of("new-session", "-d", "-x", "110", "-y", "40", "sh", script.toString()), variables);
+        tmux(List.of("new-session", "-d", "-x", "" + COLUMNS, "-y", "40", "sh", script.toString()), variables);
     }
 
     /** In tmux's notation: {@code Enter}, {@code C-c}, or text. */
