@@ -42,19 +42,19 @@ public final class StatusMigration {
 
     /** The change in format 1, including the message that a node of the first release looks for. */
     public static RecordSteps asSteps(SetServerStatus change) {
+        boolean isSilent = change.message().isEmpty();
         String forFirstRelease = switch (change.event()) {
-            case FENCE -> HALF_PROMOTED;
-            case REJOINED, RELEASED -> CAME_BACK;
-            case REJOIN_REFUSED -> REJOIN_REFUSED;
-            case FENCED, OFFLINE_MODE, REPOINT_PENDING, LOST -> "";
+            case OFFLINE_MODE -> OFFLINE_MODE;
+            case FENCE -> isSilent ? "" : HALF_PROMOTED;
+            case REJOINED, RELEASED -> isSilent ? "" : CAME_BACK;
+            case REJOIN_REFUSED -> isSilent ? "" : REJOIN_REFUSED;
+            case FENCED, REPOINT_PENDING, LOST -> "";
         };
         return new RecordSteps(
                 change.uid(),
                 Stream.of(
                                 change.key() + EVENT + change.event().name(),
-                                forFirstRelease.isEmpty() || change.message().isEmpty()
-                                        ? ""
-                                        : change.key() + forFirstRelease,
+                                forFirstRelease.isEmpty() ? "" : change.key() + forFirstRelease,
                                 change.message())
                         .filter(message -> !message.isEmpty())
                         .map(message -> new RecordSteps.Step(change.at(), message))

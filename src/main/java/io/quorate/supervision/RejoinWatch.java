@@ -284,7 +284,7 @@ public final class RejoinWatch {
             return;
         }
         String words = returnee.key()
-                + refusal.map(why -> " does not rejoin by itself: " + why)
+                + refusal.map(why -> " was not rejoined automatically: " + why)
                         .orElse(" rejoined: it replicates from " + returnee.heir());
         LOG.info("{}", words);
         ServerStatus.Event event =

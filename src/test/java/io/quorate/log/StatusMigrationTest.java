@@ -16,6 +16,7 @@ import io.quorate.statemachine.RecoveryChange;
 import io.quorate.statemachine.RecoveryChange.RecordSteps;
 import io.quorate.statemachine.ServerStatuses;
 import io.quorate.statemachine.StateCodec;
+import io.quorate.statemachine.StatusMigration;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -78,6 +79,16 @@ class StatusMigrationTest {
             assertThat(migrated(StateCodec.decodeState(StateCodec.encode(state))))
                     .isEqualTo(migrated(state));
         }
+    }
+
+    @Test
+    void offlineModeInFormatOneCarriesTheMessageThatTheFirstReleaseReads() {
+        RecordSteps written = StatusMigration.asSteps(
+                new RecoveryChange.SetServerStatus("uid", key("db1"), ServerStatus.Event.OFFLINE_MODE, NOW, ""));
+
+        assertThat(written.steps())
+                .extracting(RecordSteps.Step::message)
+                .contains("db1:3306: turn away all clients but administrators");
     }
 
     @Test

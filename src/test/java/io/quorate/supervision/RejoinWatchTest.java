@@ -220,7 +220,7 @@ class RejoinWatchTest {
         now = now.plusSeconds(60);
         look("db1");
         assertThat(asked).hasSize(1);
-        assertThat(steps()).containsExactly("db1:3306 does not rejoin by itself: it has transactions of its own");
+        assertThat(steps()).containsExactly("db1:3306 was not rejoined automatically: it has transactions of its own");
     }
 
     @Test
@@ -248,7 +248,7 @@ class RejoinWatchTest {
                 request.operation(), Refusal.of(RefusalCode.OWN_TRANSACTIONS, "it has 1-7 of its own"));
         look(watch(OnReturn.CLONE), "db1");
         assertThat(asked).hasSize(2);
-        assertThat(steps()).last().isEqualTo("db1:3306 does not rejoin by itself: it has 1-7 of its own");
+        assertThat(steps()).last().isEqualTo("db1:3306 was not rejoined automatically: it has 1-7 of its own");
     }
 
     @Test
@@ -275,6 +275,6 @@ class RejoinWatchTest {
         assertThat(steps()).isEmpty();
         now = now.plusSeconds(31);
         look(watch, "db1");
-        assertThat(steps()).containsExactly("db1:3306 does not rejoin by itself: no account is known");
+        assertThat(steps()).containsExactly("db1:3306 was not rejoined automatically: no account is known");
     }
 }

@@ -260,7 +260,9 @@ final class BackendLoop implements Runnable {
             }
             NodeTable.remove(store, nodes.self().token());
         } catch (JournalException e) {
-            LOG.info("Failed to sign off from the backend; any lease expires by itself: {}", e.getMessage());
+            LOG.info(
+                    "Failed to deregister from the backend; a lease that this node holds will expire: {}",
+                    e.getMessage());
         }
     }
 

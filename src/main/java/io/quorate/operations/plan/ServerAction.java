@@ -231,7 +231,7 @@ public sealed interface ServerAction {
     record TurnAwayClients(boolean isWanted) implements ServerAction {
         @Override
         public String describe() {
-            return isWanted ? "turn away all clients but administrators (enable offline_mode)" : "disable offline_mode";
+            return isWanted ? "enable offline_mode" : "disable offline_mode";
         }
 
         @Override

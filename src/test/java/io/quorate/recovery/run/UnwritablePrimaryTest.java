@@ -50,7 +50,7 @@ class UnwritablePrimaryTest {
         primary.failOn("setReadOnly", ProbeFailure.Kind.TIMEOUT);
         RecoveryRecord.Result result = result(incident.recover());
         assertThat(result.successor()).contains(Topologies.key("db2"));
-        assertThat(incident.steps()).anyMatch(s -> s.startsWith("db1:3306: turn away all clients but administrators"));
+        assertThat(incident.steps()).anyMatch(s -> s.startsWith("db1:3306: enable offline_mode"));
         assertThat(incident.servers.writableAndUp()).isEqualTo(1);
     }
 
