@@ -19,6 +19,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
@@ -43,6 +44,44 @@ class StuckReplicaIT {
                 assertThat(recovery.successor()).contains(free.key());
                 waiting("the locked replica receives from the new primary")
                         .until(() -> locked.replication().source().equals(Optional.of(free.key())));
+            }
+            fixture.aftermathOf(recovery)
+                    .isFollowedByAll()
+                    .hasRowsUpTo(fixture.load().acknowledged());
+        }
+    }
+
+    @Test
+    void ofTwoLockedReplicasTheFirstToBeUnlockedIsPromoted() throws SQLException {
+        try (FailoverFixture fixture = FailoverFixture.start(MYSQL_8_0, builder -> builder.replicas(2))) {
+            SandboxServer preferred = fixture.server("replica1");
+            SandboxServer other = fixture.server("replica2");
+            fixture.rule("replica1", PromotionRule.PREFER);
+            RecoveryRecord recovery;
+            try (Connection longBackup = preferred.connect()) {
+                execute(longBackup, READ_LOCK);
+                try (Connection shortBackup = other.connect()) {
+                    execute(shortBackup, READ_LOCK);
+                    fixture.awaitRows(20);
+                    fixture.load().stop();
+                    Optional<String> end = fixture.primary().queryColumn("SHOW MASTER STATUS", "Position");
+                    waiting("both have received all rows")
+                            .until(() -> Stream.of(preferred, other)
+                                    .allMatch(replica -> replica.replication()
+                                            .status("Read_Source_Log_Pos")
+                                            .equals(end)));
+                    fixture.primary().kill();
+                    waiting("the I/O thread is stopped")
+                            .until(() -> other.replication()
+                                    .status("Replica_IO_Running")
+                                    .equals(Optional.of("No")));
+                    fixture.awaitRounds(2);
+                    assertThat(fixture.writable()).isEmpty();
+                }
+
+                recovery = fixture.awaitSettled(fixture.awaitRecovery());
+
+                assertThat(recovery.successor()).contains(other.key());
             }
             fixture.aftermathOf(recovery)
                     .isFollowedByAll()

@@ -22,9 +22,7 @@ final class CatchUpSteps {
 
     CatchUpSteps(RecoveryPolicy policy) {
         this.policy = policy;
-        // A policy that waits for no relay log still has to allow time for a catch-up.
-        Duration forRelayLogs = policy.constraints().relayLogs().patience();
-        this.patience = forRelayLogs.isZero() ? policy.lost().followPatience() : forRelayLogs;
+        this.patience = policy.catchUpPatience();
     }
 
     Plan plan(Contender successor, CatchUp catchUp) {

@@ -2,6 +2,7 @@ package io.quorate.recovery.plan;
 
 import io.quorate.model.Blockage;
 import io.quorate.model.InstanceKey;
+import java.util.HashSet;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
@@ -48,6 +49,15 @@ public record Measurement(
                 key -> marked.computeIfPresent(key, (k, reading) -> reading.blockedBy(Blockage.STOP_PENDING)));
         blockages.forEach((key, cause) -> marked.computeIfPresent(key, (k, reading) -> reading.blockedBy(cause)));
         return new Measurement(marked, failures, ruledOut, connecting);
+    }
+
+    /** As if nothing blocked this replica and its I/O thread had stopped. */
+    public Measurement freeing(InstanceKey key) {
+        Map<InstanceKey, Reading> changed = new TreeMap<>(readings);
+        changed.computeIfPresent(key, (k, reading) -> new Reading(k, reading.channels(), reading.executed()));
+        Set<InstanceKey> others = new HashSet<>(connecting);
+        others.remove(key);
+        return new Measurement(changed, failures, ruledOut, others);
     }
 
     /** This one is alive, but is not to be tried again. */

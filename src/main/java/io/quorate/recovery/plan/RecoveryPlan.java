@@ -58,6 +58,12 @@ public record RecoveryPlan(
         return !holders.isEmpty();
     }
 
+    /** Whether the successor has replication filters, which the policy tolerates as a last resort. */
+    public boolean promotesFiltered() {
+        return verdicts.stream()
+                .anyMatch(verdict -> verdict.isChosen() && verdict.drawbacks().contains(Drawback.FILTERED));
+    }
+
     /** What the successor needs time for before it is promoted; empty when it has all. */
     public Optional<Step> delay() {
         return catchUp.stages().stream()

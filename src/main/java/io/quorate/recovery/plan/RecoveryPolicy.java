@@ -118,6 +118,12 @@ public record RecoveryPolicy(
                 OperationPolicy.of(values));
     }
 
+    /** How long a candidate may take to catch up. A policy that waits for no relay log still allows time for that. */
+    public Duration catchUpPatience() {
+        Duration forRelayLogs = constraints.relayLogs().patience();
+        return forRelayLogs.isZero() ? lost.followPatience() : forRelayLogs;
+    }
+
     public RecoveryPolicy with(Scope newScope) {
         return new RecoveryPolicy(newScope, constraints, promotion, lost, compatibility, others, failsWithHooks);
     }

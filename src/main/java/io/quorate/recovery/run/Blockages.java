@@ -22,15 +22,20 @@ public final class Blockages {
 
     private Blockages() {}
 
-    /** In parallel, on the recovery's own connections; never completes exceptionally. */
+    /** Also records each finding in the timeline. */
     public static CompletionStage<Map<InstanceKey, Blockage>> of(Collection<Reading> replicas, RecoveryContext place) {
+        return read(replicas, place).thenApply(found -> {
+            found.forEach((key, cause) -> place.record(key + " is blocked: " + cause.describe()));
+            return found;
+        });
+    }
+
+    /** In parallel, on the recovery's own connections; never completes exceptionally. */
+    static CompletionStage<Map<InstanceKey, Blockage>> read(Collection<Reading> replicas, RecoveryContext place) {
         Map<InstanceKey, Blockage> found = new ConcurrentHashMap<>();
         CompletableFuture<?>[] all = replicas.stream()
                 .map(replica -> of(replica, place)
-                        .thenAccept(blockage -> blockage.ifPresent(cause -> {
-                            found.put(replica.key(), cause);
-                            place.record(replica.key() + " is blocked: " + cause.describe());
-                        })))
+                        .thenAccept(blockage -> blockage.ifPresent(cause -> found.put(replica.key(), cause))))
                 .toArray(CompletableFuture[]::new);
         return CompletableFuture.allOf(all).thenApply(done -> found);
     }

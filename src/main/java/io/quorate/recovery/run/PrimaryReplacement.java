@@ -15,9 +15,11 @@ import io.quorate.recovery.plan.DeadPrimaryPlanner;
 import io.quorate.recovery.plan.Freeze;
 import io.quorate.recovery.plan.Measurement;
 import io.quorate.recovery.plan.PrimaryFailure;
+import io.quorate.recovery.plan.Reading;
 import io.quorate.recovery.plan.RecoveryPlan;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -51,6 +53,7 @@ public final class PrimaryReplacement implements Repair {
     private final LivingPrimary living;
     private final Delivery delivery;
     private final Regrouping regrouping;
+    private final BlockedCandidates blockedCandidates;
     private final Undertakings undertakings;
     private final FailedPrimaryChecks oldPrimary;
     private final ReplacementExits exits;
@@ -81,6 +84,7 @@ public final class PrimaryReplacement implements Repair {
         this.living = new LivingPrimary(place, planner, progress);
         this.delivery = new Delivery(place, planner);
         this.regrouping = new Regrouping(place, planner, progress);
+        this.blockedCandidates = new BlockedCandidates(place, planner);
         this.oldPrimary = new FailedPrimaryChecks(place);
         this.exits = new ReplacementExits(place, progress, living);
     }
@@ -274,13 +278,28 @@ public final class PrimaryReplacement implements Repair {
         boolean mayWait = !measurement.connecting().isEmpty() && freeze.isBrief();
         return planner.decide(failure, measurement)
                 .fold(
-                        plan -> mayWait && plan.leavesBehind()
-                                ? freezePatiently(
-                                        measurement, freeze, "one replica has transactions that the others lack")
-                                : catchUp(new Attempt(plan, measurement, freeze)),
+                        plan -> blockedCandidates
+                                .reasonToAwaitIoThreads(failure, plan, measurement)
+                                .filter(reason -> mayWait)
+                                .map(reason -> freezePatiently(measurement, freeze, reason))
+                                .orElseGet(() -> unlessAllAreBlocked(new Attempt(plan, measurement, freeze))),
                         refusal -> mayWait
                                 ? freezePatiently(measurement, freeze, "no other replica may be promoted")
                                 : exits.refusedAfterFreeze(failure, refusal, freeze));
+    }
+
+    private CompletionStage<Repaired> unlessAllAreBlocked(Attempt attempt) {
+        List<Reading> awaited = blockedCandidates.worthAwaiting(failure, attempt.plan(), attempt.measurement());
+        if (awaited.isEmpty()) {
+            return catchUp(attempt);
+        }
+        place.record("all candidates are blocked; writes are unavailable until one of them is free: "
+                + awaited.stream().map(Reading::key).sorted().toList());
+        return blockedCandidates.awaitAnyFree(awaited).thenCompose(freed -> {
+            blocked = new HashMap<>(blocked);
+            freed.forEach(blocked::remove);
+            return freeze(attempt.freeze(), attempt.measurement());
+        });
     }
 
     private CompletionStage<Repaired> freezePatiently(Measurement measurement, Freeze freeze, String why) {

@@ -90,6 +90,11 @@ public final class RecoveryContext implements AutoCloseable {
         return tenure;
     }
 
+    /** Whether the recovery was cancelled, or this node has certainly lost its leadership. */
+    boolean mustStop() {
+        return fence.objection().isPresent() && !fence.isInDoubt();
+    }
+
     public Instant begun() {
         return begun;
     }

@@ -53,6 +53,7 @@ public final class FakeServer {
     private int looksWithoutReceiving;
     private Optional<BinlogCoordinates> place = Optional.empty();
     private boolean holdsApplying;
+    private int blockageChecks;
     private Optional<Blockage> blockage = Optional.empty();
     private boolean isDiverged;
     private ReplicationError sqlError = ReplicationError.NONE;
@@ -131,7 +132,13 @@ public final class FakeServer {
         holdsApplying = false;
     }
 
+    /** How often it was asked what blocks it. */
+    public synchronized int blockageChecks() {
+        return blockageChecks;
+    }
+
     synchronized Optional<Blockage> blockage() {
+        blockageChecks++;
         return blockage;
     }
 

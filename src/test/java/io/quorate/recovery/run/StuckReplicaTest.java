@@ -19,6 +19,7 @@ import io.quorate.mysql.ServerGateway;
 import io.quorate.mysql.SourceChange;
 import io.quorate.mysql.sql.ServerException;
 import io.quorate.operations.run.FakeServer;
+import io.quorate.recovery.plan.LastResort;
 import io.quorate.recovery.plan.RecoveryPolicy;
 import io.quorate.statemachine.FleetChange;
 import io.quorate.statemachine.NoteChange;
@@ -45,6 +46,12 @@ class StuckReplicaTest {
             + db2 io-error gtid=1-905
             + db3 io-error gtid=1-900
             + db4 io-error gtid=1-903
+            """;
+
+    private static final String TWO_WITH_BACKLOG = """
+            db1 primary refused gtid=1-905
+            + db2 io-error gtid=1-900 retrieved=1-905
+            + db3 io-error gtid=1-900 retrieved=1-905
             """;
 
     private static final String INTERMEDIATE = """
@@ -179,6 +186,68 @@ class StuckReplicaTest {
         assertThat(server("db4").executed()).isEqualTo(server("db2").executed());
     }
 
+    @ParameterizedTest
+    @EnumSource(
+            mode = EnumSource.Mode.EXCLUDE,
+            names = {"STOP_PENDING", "TABLE_LOCK"})
+    void aReplicaWhoseIoThreadStopsLateIsPromotedAheadOfABlockedOne(Blockage cause) {
+        incident = incident(TWO_WITH_BACKLOG);
+        server("db2").block(cause);
+        failFirstStop(server("db3"));
+
+        RecoveryRecord.Result result = result(incident.recover());
+
+        assertThat(result.successor()).contains(key("db3"));
+        assertThat(server("db2").calls()).noneMatch(call -> call.equals("awaitApplied") || call.equals("stop BOTH"));
+    }
+
+    @ParameterizedTest
+    @CsvSource({"APPLIER_WAITING, db2", "APPLIER_WAITING, db3", "GLOBAL_READ_LOCK, db3", "BACKUP_LOCK, db3"})
+    void ofSeveralBlockedReplicasTheFirstToBecomeFreeIsPromoted(Blockage cause, String freed) {
+        incident = incident(TWO_WITH_BACKLOG);
+        server("db2").block(cause);
+        server("db3").block(cause);
+        var unused = CompletableFuture.runAsync(
+                () -> {
+                    Awaitility.await().until(() -> server(freed).blockageChecks() > 2);
+                    server(freed).unblock();
+                },
+                BLOCKING);
+
+        RecoveryRecord.Result result = result(incident.recover());
+
+        assertThat(result.successor()).contains(key(freed));
+        assertThat(result.isSuccessful()).isTrue();
+    }
+
+    @Test
+    void aReplicaWhoseIoThreadStopsLateIsPromotedAheadOfAFilteredOne() {
+        incident = incident("db1 primary refused\n+ db2 io-error filtered\n+ db3 io-error");
+        incident.policy =
+                incident.policy.with(incident.policy.constraints().with(LastResort.DEFAULT.allowingFiltered(true)));
+        failFirstStop(server("db3"));
+
+        assertThat(result(incident.recover()).successor()).contains(key("db3"));
+    }
+
+    @Test
+    void theWaitForAFreeReplicaEndsWithTheLeadership() {
+        incident = incident(TWO_WITH_BACKLOG);
+        server("db2").block(Blockage.APPLIER_WAITING);
+        server("db3").block(Blockage.APPLIER_WAITING);
+        var unused = CompletableFuture.runAsync(
+                () -> {
+                    Awaitility.await().until(() -> server("db3").blockageChecks() > 2);
+                    incident.log.loseLeadership();
+                },
+                BLOCKING);
+
+        incident.recover();
+
+        assertThat(server("db3").blockageChecks()).isGreaterThan(2);
+        assertThat(incident.servers.writableAndUp()).isZero();
+    }
+
     @Test
     void nothingIsPromotedWhileOnlyABlockedRelayLogHoldsTransactions() {
         incident = incident(DRAWING.replace("db2 io-error gtid=1-905", "db2 io-error gtid=1-900 retrieved=1-905"));
@@ -302,6 +371,13 @@ class StuckReplicaTest {
         incident = incident(drawing).of(RecoveryKind.INTERMEDIATE_SOURCE, "DeadIntermediateMaster", "db2");
         incident.policy =
                 RecoveryPolicy.DEFAULT.with(RecoveryPolicy.Scope.DEFAULT.withIntermediateSources(ClusterFilter.ALL));
+    }
+
+    private static void failFirstStop(FakeServer connecting) {
+        connecting.before("stop", () -> {
+            connecting.failOn("stop", ProbeFailure.Kind.TIMEOUT);
+            connecting.before("readStatus", () -> connecting.mend("stop"));
+        });
     }
 
     private void leavePending() {

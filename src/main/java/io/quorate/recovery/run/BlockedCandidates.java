@@ -1,0 +1,113 @@
+package io.quorate.recovery.run;
+
+import io.quorate.model.Blockage;
+import io.quorate.model.InstanceKey;
+import io.quorate.recovery.plan.DeadPrimaryPlanner;
+import io.quorate.recovery.plan.Measurement;
+import io.quorate.recovery.plan.PrimaryFailure;
+import io.quorate.recovery.plan.Reading;
+import io.quorate.recovery.plan.RecoveryPlan;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.TimeUnit;
+
+/**
+ * Decides when a failover waits for replicas that it cannot promote yet, and waits for the first to become free. A backup
+ * can hold the best-ranked candidate for an hour while the next one is released in a second.
+ */
+final class BlockedCandidates {
+
+    private static final Duration CHECK_EVERY = Duration.ofMillis(250);
+
+    private final RecoveryContext context;
+    private final DeadPrimaryPlanner planner;
+    private final Instant deadline;
+
+    BlockedCandidates(RecoveryContext context, DeadPrimaryPlanner planner) {
+        this.context = context;
+        this.planner = planner;
+        this.deadline = context.begun().plus(context.policy().catchUpPatience());
+    }
+
+    /** Why the plan is worse than waiting, for about a minute at most, until all I/O threads have stopped. */
+    Optional<String> reasonToAwaitIoThreads(PrimaryFailure failure, RecoveryPlan plan, Measurement measurement) {
+        if (plan.leavesBehind()) {
+            return Optional.of("one replica has transactions that the others lack");
+        }
+        List<RecoveryPlan> others = measurement.connecting().stream()
+                .flatMap(key -> planIfFree(failure, measurement, key).stream())
+                .toList();
+        if (plan.promotesFiltered() && others.stream().anyMatch(other -> !other.promotesFiltered())) {
+            return Optional.of("the other candidates have replication filters");
+        }
+        return isHeldUp(plan, measurement) && !others.isEmpty()
+                ? Optional.of("the other candidates are blocked")
+                : Optional.empty();
+    }
+
+    /**
+     * The blocked successor and the replicas that would replace it if they were free. Empty if there are no such
+     * replicas, or the time for waiting is over.
+     */
+    List<Reading> worthAwaiting(PrimaryFailure failure, RecoveryPlan plan, Measurement measurement) {
+        if (!isHeldUp(plan, measurement) || isOverdue()) {
+            return List.of();
+        }
+        List<Reading> candidates = measurement.readings().values().stream()
+                .filter(reading -> reading.blockage().isPresent())
+                .filter(reading -> !measurement.connecting().contains(reading.key()))
+                .filter(reading ->
+                        planIfFree(failure, measurement, reading.key()).isPresent())
+                .toList();
+        return candidates.stream().allMatch(reading -> reading.key().equals(plan.successor())) ? List.of() : candidates;
+    }
+
+    /** An idle {@code LOCK TABLES} affects only its own tables. */
+    private static boolean isHeldUp(RecoveryPlan plan, Measurement measurement) {
+        return Optional.ofNullable(measurement.readings().get(plan.successor()))
+                .flatMap(Reading::blockage)
+                .filter(cause -> cause != Blockage.TABLE_LOCK)
+                .isPresent();
+    }
+
+    /** Empty if the replica would not be promoted even then. */
+    private Optional<RecoveryPlan> planIfFree(PrimaryFailure failure, Measurement measurement, InstanceKey replica) {
+        return planner.decide(failure, measurement.freeing(replica))
+                .<Optional<RecoveryPlan>>fold(Optional::of, refusal -> Optional.empty())
+                .filter(plan -> plan.successor().equals(replica));
+    }
+
+    /** Completes with those that are free or no longer answer; with none at the deadline or if the recovery must stop. */
+    CompletionStage<List<InstanceKey>> awaitAnyFree(List<Reading> candidates) {
+        CompletableFuture<List<InstanceKey>> freed = new CompletableFuture<>();
+        check(candidates, freed);
+        return freed;
+    }
+
+    private void check(List<Reading> candidates, CompletableFuture<List<InstanceKey>> freed) {
+        var unused = Blockages.read(candidates, context).whenComplete((blocked, error) -> {
+            if (error != null) {
+                freed.completeExceptionally(error);
+                return;
+            }
+            List<InstanceKey> free = candidates.stream()
+                    .map(Reading::key)
+                    .filter(key -> !blocked.containsKey(key))
+                    .toList();
+            if (!free.isEmpty() || isOverdue() || context.mustStop()) {
+                freed.complete(free);
+            } else {
+                CompletableFuture.delayedExecutor(CHECK_EVERY.toMillis(), TimeUnit.MILLISECONDS)
+                        .execute(() -> check(candidates, freed));
+            }
+        });
+    }
+
+    private boolean isOverdue() {
+        return !context.with().clock().instant().isBefore(deadline);
+    }
+}
