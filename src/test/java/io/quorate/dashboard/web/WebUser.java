@@ -11,6 +11,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Objects;
+import org.awaitility.core.ConditionTimeoutException;
 import org.awaitility.core.ThrowingRunnable;
 import org.openqa.selenium.JavascriptException;
 
@@ -34,15 +35,19 @@ public record WebUser(Browser browser) {
     }
 
     public void sees(String selector, String... texts) {
-        eventually(() -> {
-            var found = browser.texts(selector);
-            assertThat(found)
-                    .as(() -> selector + " in: " + browser.text("body"))
-                    .isNotEmpty();
-            for (String text : texts) {
-                assertThat(String.join("\n", found)).contains(text);
-            }
-        });
+        try {
+            eventually(() -> {
+                var found = browser.texts(selector);
+                assertThat(found)
+                        .as(() -> selector + " in: " + browser.text("body"))
+                        .isNotEmpty();
+                for (String text : texts) {
+                    assertThat(String.join("\n", found)).contains(text);
+                }
+            });
+        } catch (ConditionTimeoutException e) {
+            throw new AssertionError(e.getMessage() + " Browser console: " + browser.complaints(), e);
+        }
     }
 
     public void seesNo(String selector) {
