@@ -128,11 +128,13 @@ class OnlyReportedIT {
             SandboxServer primary = fixture.primary();
             try (Connection administrator = primary.connect();
                     Statement setting = administrator.createStatement()) {
-                // The load, the administrator and two replicas are more than that; the node is not among them.
-                primary.link().orElseThrow().turnAway("quorate");
+                // The load, the administrator and two replicas already exceed the limit.
                 setting.execute("SET GLOBAL max_connections = 1");
-                primary.link().orElseThrow().resume();
+                // The node's account may finish a login that the server accepted under the old limit, so the link
+                // must go on closing its logins. Error 1040 comes before the login and passes.
+                primary.link().orElseThrow().turnAway("quorate");
                 fixture.awaitDiagnosis(primary, "TooManyConnections", "");
+                primary.link().orElseThrow().resume();
                 FailoverFixture.waiting("it is announced")
                         .until(() -> fixture.detections().stream()
                                 .anyMatch(d -> d.failure().analysis().equals("TooManyConnections")));
