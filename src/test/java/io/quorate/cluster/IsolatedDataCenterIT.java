@@ -61,6 +61,10 @@ class IsolatedDataCenterIT {
             try {
                 waiting().untilAsserted(() -> assertThat(centersBehind(writes)).containsOnly(0));
                 waiting().untilAsserted(() -> assertThat(centersBehind(reads)).containsOnly(1, 2));
+                waiting()
+                        .untilAsserted(() -> assertThat(warnings(centers, 1))
+                                .contains("other_data_center")
+                                .doesNotContain("no_isolation_fence"));
 
                 DataCenters.Isolation seen = centers.isolate(0);
 
@@ -71,6 +75,11 @@ class IsolatedDataCenterIT {
                 waiting().untilAsserted(() -> assertThat(centersBehind(writes)).containsOnly(seen.successor()));
                 waiting().untilAsserted(() -> assertThat(centersBehind(reads)).containsOnly(3 - seen.successor()));
                 waiting().until(centers.servers().get(0)::isSeenReadOnly);
+
+                centers.killNode(seen.successor());
+                waiting()
+                        .untilAsserted(() -> assertThat(warnings(centers, 3 - seen.successor()))
+                                .contains("no_isolation_fence"));
             } finally {
                 proxy.destroyForcibly();
             }
@@ -106,6 +115,12 @@ class IsolatedDataCenterIT {
             centers.awaitHealthy(0);
             loseAllNodes(centers);
         }
+    }
+
+    private static List<String> warnings(DataCenters centers, int center) throws InterruptedException {
+        return centers.ask(center, "v2/readiness")
+                .map(answer -> answer.findValuesAsText("kind"))
+                .orElse(List.of());
     }
 
     private void loseAllNodes(DataCenters centers) throws IOException {

@@ -4,13 +4,17 @@ import static io.quorate.readmodel.SampleServers.key;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.analysis.AnalysisSettings;
+import io.quorate.api.v2.ReadinessDocument;
 import io.quorate.model.Topologies;
 import io.quorate.model.nodes.NodesReport;
+import io.quorate.model.nodes.PeerNode;
 import io.quorate.readmodel.FakeLog;
 import io.quorate.readmodel.LiveReadModel;
 import io.quorate.readmodel.SampleServers;
 import io.quorate.recovery.plan.RecoveryPolicy;
+import io.quorate.recovery.plan.outlook.IsolationFencing;
 import io.quorate.recovery.plan.outlook.Outlooks;
+import io.quorate.recovery.plan.outlook.Warning;
 import io.quorate.statemachine.ClusterChange;
 import java.time.Instant;
 import java.util.List;
@@ -21,7 +25,10 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 class LiveReadinessTest {
 
@@ -64,18 +71,45 @@ class LiveReadinessTest {
         assertThat(successorWithout("db3")).contains("db2:3306");
     }
 
+    @ParameterizedTest
+    @CsvSource({
+        "ON, dc=east, east, true, false",
+        "ON, dc=east, east, false, true",
+        "ON, dc=east, west, true, true",
+        "ON, '', east, true, true",
+        "WITHOUT_RAFT, dc=east, east, true, true",
+        "OFF, dc=east, west, true, false"
+    })
+    void warnsWhenNoNodeWouldFenceAnIsolatedPrimary(
+            IsolationFencing fencing, String primaryAt, String nodeAt, boolean isActive, boolean warns) {
+        readModel.publish(Topologies.parse("db1 primary " + primaryAt + "\n+ db2 dc=north\n+ db3 dc=south"));
+        List<NodesReport.Entry> entries = Stream.of(
+                        PeerNode.voter("n", Optional.of("north"), true),
+                        PeerNode.voter("o", Optional.of(nodeAt), isActive))
+                .map(node -> new NodesReport.Entry(node, Optional.empty(), false))
+                .toList();
+        NodesReport nodes =
+                new NodesReport("n", Optional.of("n"), Set.of(), false, 3, entries, List.of(), 0, 0, false, Set.of());
+        Outlooks.Rules rules =
+                new Outlooks.Rules(RecoveryPolicy.DEFAULT, AnalysisSettings.DEFAULT, Optional.empty(), false, fencing);
+
+        assertThat(summary(rules, nodes).warnings())
+                .filteredOn(warning -> warning.kind() == Warning.Kind.NO_ISOLATION_FENCE)
+                .hasSize(warns ? 1 : 0);
+    }
+
     private Optional<String> successorWithout(String unreached) {
         NodesReport nodes = new NodesReport(
                 "n", Optional.of("n"), Set.of(), true, 3, List.of(), List.of(), 0, 0, false, Set.of(key(unreached)));
+        return summary(new Outlooks.Rules(RecoveryPolicy.DEFAULT, AnalysisSettings.DEFAULT), nodes)
+                .successor();
+    }
+
+    private ReadinessDocument.ReadinessSummary summary(Outlooks.Rules rules, NodesReport nodes) {
         return new LiveReadiness(
-                        readModel,
-                        cluster -> new Outlooks.Rules(RecoveryPolicy.DEFAULT, AnalysisSettings.DEFAULT),
-                        () -> NamedFilters.NONE,
-                        () -> nodes,
-                        () -> Topologies.NOW)
+                        readModel, cluster -> rules, () -> NamedFilters.NONE, () -> nodes, () -> Topologies.NOW)
                 .readiness(readModel.view().cluster("db1:3306").orElseThrow())
                 .orElseThrow()
-                .summary()
-                .successor();
+                .summary();
     }
 }

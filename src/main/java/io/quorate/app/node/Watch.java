@@ -16,6 +16,7 @@ import io.quorate.config.CredentialSets;
 import io.quorate.config.LiveConfiguration;
 import io.quorate.config.mapping.ToHooks;
 import io.quorate.config.mapping.ToMysql;
+import io.quorate.config.mapping.ToRaft;
 import io.quorate.config.mapping.ToSupervision;
 import io.quorate.discovery.ClusterRecognition;
 import io.quorate.hooks.HookPoint;
@@ -55,6 +56,7 @@ import io.quorate.readmodel.LiveReadModel;
 import io.quorate.readmodel.ProbeSample;
 import io.quorate.readmodel.ProbeSamples;
 import io.quorate.recovery.plan.FailoverRanking;
+import io.quorate.recovery.plan.outlook.IsolationFencing;
 import io.quorate.recovery.plan.outlook.Outlooks;
 import io.quorate.recovery.run.ForsakenRecoveries;
 import io.quorate.recovery.run.OnRequest;
@@ -372,7 +374,10 @@ final class Watch {
                             hooks.get().vetoByMissingShell(),
                             !live.current()
                                     .get(ClassificationKeys.REPLICATION_LAG_QUERY)
-                                    .isEmpty());
+                                    .isEmpty(),
+                            IsolationFencing.of(
+                                    policy.values().get(RecoveryKeys.FENCE_ISOLATED_PRIMARY),
+                                    ToRaft.isGroup(live.current())));
                 },
                 filters,
                 wiring.peers()::report,

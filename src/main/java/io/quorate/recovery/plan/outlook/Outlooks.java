@@ -63,11 +63,15 @@ public final class Outlooks {
      * @param asksForLag whether {@code ReplicationLagQuery} is set, so that a replica can tell its lag without its source
      */
     public record Rules(
-            RecoveryPolicy policy, AnalysisSettings analysis, Optional<String> hookTrouble, boolean asksForLag) {
+            RecoveryPolicy policy,
+            AnalysisSettings analysis,
+            Optional<String> hookTrouble,
+            boolean asksForLag,
+            IsolationFencing isolation) {
 
         /** Of which no trouble is known. */
         public Rules(RecoveryPolicy policy, AnalysisSettings analysis) {
-            this(policy, analysis, Optional.empty(), false);
+            this(policy, analysis, Optional.empty(), false, IsolationFencing.OFF);
         }
     }
 

@@ -60,7 +60,12 @@ public record Readiness(
                 state(topology, head, outlooks),
                 head,
                 sources,
-                Warnings.of(topology, head, sources, outlooks.rules()),
+                Warnings.of(
+                        topology,
+                        head,
+                        sources,
+                        outlooks.rules(),
+                        outlooks.scene().nodes()),
                 loss.map(LossForecast::sentence).orElse(""),
                 loss.map(LossForecast::bound),
                 primary.map(member ->

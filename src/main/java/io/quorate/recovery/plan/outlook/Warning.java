@@ -42,6 +42,8 @@ public record Warning(Kind kind, String sentence) {
         /** The nodes may not do on a replica what would be needed. */
         MISSING_PRIVILEGE,
         /** A source in between would not be replaced. */
-        INTERMEDIATE_SOURCE
+        INTERMEDIATE_SOURCE,
+        /** {@code FenceIsolatedPrimary} is on, but no node would fence the primary. */
+        NO_ISOLATION_FENCE
     }
 }

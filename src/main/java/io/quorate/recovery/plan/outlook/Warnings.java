@@ -5,6 +5,7 @@ import io.quorate.model.InstanceKey;
 import io.quorate.model.Member;
 import io.quorate.model.SemiSync;
 import io.quorate.model.Topology;
+import io.quorate.model.nodes.NodesReport;
 import io.quorate.operations.plan.EventHandover;
 import io.quorate.recovery.plan.CandidateVerdict;
 import io.quorate.recovery.plan.Drawback;
@@ -33,8 +34,10 @@ final class Warnings {
         this.topology = topology;
     }
 
-    static List<Warning> of(Topology topology, Optional<Outlook> head, List<Outlook> sources, Outlooks.Rules rules) {
+    static List<Warning> of(
+            Topology topology, Optional<Outlook> head, List<Outlook> sources, Outlooks.Rules rules, NodesReport nodes) {
         Warnings warnings = new Warnings(topology);
+        topology.primary().ifPresent(primary -> warnings.addOfIsolation(primary, rules.isolation(), nodes));
         head.ifPresent(outlook -> warnings.addOfEvents(outlook, rules.policy().promotion()));
         head.filter(outlook -> outlook.succession().successor().isPresent())
                 .ifPresent(outlook -> warnings.addOfWitnesses(
@@ -55,6 +58,14 @@ final class Warnings {
 
     static String names(List<InstanceKey> servers) {
         return servers.stream().map(InstanceKey::toString).collect(Collectors.joining(" or "));
+    }
+
+    private void addOfIsolation(Member primary, IsolationFencing fencing, NodesReport nodes) {
+        fencing.gap(primary, nodes)
+                .ifPresent(gap -> add(
+                        Kind.NO_ISOLATION_FENCE,
+                        "FenceIsolatedPrimary is on, but " + primary.key()
+                                + " would stay writable in an isolated data center: " + gap));
     }
 
     private void addOfServer(Member member) {

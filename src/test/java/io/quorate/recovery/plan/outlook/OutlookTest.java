@@ -369,7 +369,8 @@ class OutlookTest {
     private static Readiness limitedReadiness(RecoveryPolicy policy, boolean asksForLag) {
         return Readiness.of(Scenes.of(
                 HEALTHY,
-                new Outlooks.Rules(policy, AnalysisSettings.DEFAULT, Optional.empty(), asksForLag),
+                new Outlooks.Rules(
+                        policy, AnalysisSettings.DEFAULT, Optional.empty(), asksForLag, IsolationFencing.OFF),
                 new RecoveryGate.Facts(false, List.of()),
                 Optional.of("node1")));
     }

@@ -155,7 +155,8 @@ final class ShutGates {
     }
 
     private static Outlooks.Rules rules(Optional<String> hookTrouble) {
-        return new Outlooks.Rules(Scenes.EVERYWHERE, AnalysisSettings.DEFAULT, hookTrouble, false);
+        return new Outlooks.Rules(
+                Scenes.EVERYWHERE, AnalysisSettings.DEFAULT, hookTrouble, false, IsolationFencing.OFF);
     }
 
     private static Outlooks scene(
