@@ -63,7 +63,7 @@ class DuringRecoveryIT {
         }
     }
 
-    /** The replicas are cut off and one of them applies what it has received. */
+    /** The I/O threads are stopped, and the recovery waits for a locked replica that stays locked. */
     @EachVersion
     void thePrimaryIsLeftInChargeWhenItRestartsWhileItsReplicasAreCutOff(ServerDistribution distribution)
             throws SQLException {
@@ -72,6 +72,7 @@ class DuringRecoveryIT {
             SandboxServer ahead = fixture.server("replica2");
             FailoverFixture.stopReceiving(fixture.server("replica1"));
             SandboxServer old = fixture.primary();
+            RecoveryRecord recovery;
             try (Connection holder = ahead.connect();
                     Statement statement = holder.createStatement()) {
                 receiveWithoutApplying(fixture, ahead, statement);
@@ -79,9 +80,10 @@ class DuringRecoveryIT {
                 fixture.server("replica1").replication().start();
                 awaitCutOff(ahead);
                 old.start();
+
+                recovery = fixture.awaitRecovery();
             }
 
-            RecoveryRecord recovery = fixture.awaitRecovery();
             assertThat(watch.splitBrains()).isEmpty();
             assertLeftInCharge(fixture, recovery, "the primary came back while the replicas' I/O threads were stopped");
         }

@@ -19,9 +19,12 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
 
 /** A source dies while a session holds a lock on a replica. Each lock is held until the test releases it. */
 class StuckReplicaIT {
@@ -87,6 +90,41 @@ class StuckReplicaIT {
                     .isFollowedByAll()
                     .hasRowsUpTo(fixture.load().acknowledged());
         }
+    }
+
+    @ParameterizedTest
+    @EnumSource(names = {"MYSQL_9", "MARIADB_11_4"})
+    void aPrimaryThatRestartsWhileAllReplicasAreLockedCanCommitAgain(ServerDistribution distribution)
+            throws SQLException {
+        try (FailoverFixture fixture = semiSync(distribution)) {
+            SandboxServer primary = fixture.primary();
+            try (Connection first = fixture.server("replica1").connect();
+                    Connection second = fixture.server("replica2").connect()) {
+                execute(first, READ_LOCK);
+                execute(second, READ_LOCK);
+                fixture.awaitRows(20);
+                fixture.load().stop();
+                primary.kill();
+                waiting("the I/O threads are stopped")
+                        .until(() -> fixture.servers().replicas().stream().allMatch(StuckReplicaIT::isIoStopped));
+
+                primary.start();
+                Lossless.await(primary, true);
+
+                assertThat(fixture.awaitRecovery().successor()).isEmpty();
+                assertThat(CompletableFuture.runAsync(
+                                () -> primary.execute("INSERT INTO " + WriteLoad.TABLE + " VALUES (2000000000)")))
+                        .succeedsWithin(Duration.ofMinutes(1));
+            }
+            fixture.servers().awaitCaughtUp(Duration.ofMinutes(1));
+            fixture.assertReplicasUntouched();
+            assertThat(fixture.writable()).containsExactly(primary);
+        }
+    }
+
+    private static boolean isIoStopped(SandboxServer replica) {
+        String column = replica.distribution().isMariaDb() ? "Slave_IO_Running" : "Replica_IO_Running";
+        return replica.replication().status(column).equals(Optional.of("No"));
     }
 
     @Test

@@ -8,14 +8,17 @@ import io.quorate.mysql.ServerGateway;
 import io.quorate.mysql.sql.ServerException;
 import io.quorate.operations.plan.Step;
 import java.util.Optional;
+import java.util.function.Supplier;
 
 /** Lets a stopped replica run to a place in its source's log. */
 final class Alignment {
 
     private final ServerGateway line;
     private final Pause pause;
+    private final Supplier<Optional<String>> reasonToStop;
 
-    Alignment(ServerGateway line, Pause pause) {
+    Alignment(ServerGateway line, Pause pause, Supplier<Optional<String>> reasonToStop) {
+        this.reasonToStop = reasonToStop;
         this.line = line;
         this.pause = pause;
     }
@@ -34,7 +37,9 @@ final class Alignment {
             }
             Optional<String> why = channel.isEmpty()
                     ? Optional.of("it no longer has a source")
-                    : channel.flatMap(StepCalls::whyStopped).or(() -> stopped(channel.get()));
+                    : channel.flatMap(StepCalls::whyStopped)
+                            .or(() -> stopped(channel.get()))
+                            .or(reasonToStop);
             if (why.isPresent() || System.nanoTime() - end > 0) {
                 line.stopReplication(step.channel(), ReplicationThreads.BOTH);
                 return Optional.of(why.orElse("it has reached "

@@ -3,12 +3,14 @@ package io.quorate.operations.executor;
 import io.quorate.model.ReplicationChannel;
 import io.quorate.mysql.ReplicationStatus;
 import io.quorate.mysql.ServerGateway;
+import io.quorate.mysql.sql.Deadline;
 import io.quorate.mysql.sql.ServerException;
 import io.quorate.operations.plan.Step;
 import java.time.Duration;
 import java.util.Optional;
+import java.util.function.Supplier;
 
-/** Waits until a replica has executed a GTID set, and gives up early when replication is broken. */
+/** Waits until a replica has executed a GTID set or its relay logs, and gives up early when replication is broken. */
 final class ExecutionWait {
 
     private static final Duration SLICE = Duration.ofSeconds(2);
@@ -16,16 +18,50 @@ final class ExecutionWait {
     /** Consecutive slices without a connection to the source and without anything to apply. */
     private static final int MOST_DISCONNECTED = 3;
 
-    private ExecutionWait() {}
+    private final ServerGateway line;
+    private final Supplier<Optional<String>> reasonToStop;
+
+    /** @param reasonToStop asked after each slice of the wait */
+    ExecutionWait(ServerGateway line, Supplier<Optional<String>> reasonToStop) {
+        this.line = line;
+        this.reasonToStop = reasonToStop;
+    }
+
+    /** Why the relay logs were not applied; empty when they were. */
+    Optional<String> await(Step.AwaitRelayLogsApplied step) throws ServerException {
+        Duration left = step.limit();
+        while (!line.awaitRelayLogsApplied(step.channel(), Deadline.shorter(left, SLICE))) {
+            left = left.minus(SLICE);
+            if (left.isNegative() || left.isZero() || !isApplying(step.channel())) {
+                return Optional.of("its relay logs are still not applied");
+            }
+            Optional<String> reason = reasonToStop.get();
+            if (reason.isPresent()) {
+                return reason;
+            }
+        }
+        return Optional.empty();
+    }
+
+    private boolean isApplying(String channel) throws ServerException {
+        return line.readStatus()
+                .channel(channel)
+                .filter(found -> found.sqlThread().isRunning())
+                .isPresent();
+    }
 
     /** Why the set was not executed; empty when it was. */
-    static Optional<String> await(ServerGateway line, Step.AwaitExecuted step) throws ServerException {
+    Optional<String> await(Step.AwaitExecuted step) throws ServerException {
         Duration left = step.limit();
         int disconnected = 0;
-        while (!line.awaitExecuted(step.set(), left.compareTo(SLICE) < 0 ? left : SLICE)) {
+        while (!line.awaitExecuted(step.set(), Deadline.shorter(left, SLICE))) {
             left = left.minus(SLICE);
             if (left.isNegative() || left.isZero()) {
                 return Optional.of("it has not executed the transactions yet");
+            }
+            Optional<String> reason = reasonToStop.get();
+            if (reason.isPresent()) {
+                return reason;
             }
             ReplicationStatus status = line.readStatus();
             // With several channels it is not known which one delivers the set.

@@ -33,6 +33,7 @@ final class StepCalls implements Step.Cases<StepCalls.Call> {
     private final StepResults readings;
     private final StepStateStore diary;
     private final Supplier<Optional<String>> guard;
+    private final Supplier<Optional<String>> reasonToStopWaiting;
     private boolean wasFenced;
 
     /**
@@ -41,6 +42,7 @@ final class StepCalls implements Step.Cases<StepCalls.Call> {
      */
     StepCalls(ServerGateway line, ServerStepsRun.Shared shared, Supplier<Optional<String>> guard) {
         this.guard = guard;
+        this.reasonToStopWaiting = shared.fence()::reasonToStopWaiting;
         this.lines = shared.lines();
         this.line = line;
         this.blocking = shared.blocking();
@@ -102,14 +104,12 @@ final class StepCalls implements Step.Cases<StepCalls.Call> {
 
     @Override
     public Call awaitApplied(Step.AwaitRelayLogsApplied step) {
-        return () -> line.awaitRelayLogsApplied(step.channel(), step.limit())
-                ? Optional.empty()
-                : Optional.of("its relay logs are still not applied");
+        return () -> new ExecutionWait(line, reasonToStopWaiting).await(step);
     }
 
     @Override
     public Call awaitExecuted(Step.AwaitExecuted step) {
-        return () -> ExecutionWait.await(line, step);
+        return () -> new ExecutionWait(line, reasonToStopWaiting).await(step);
     }
 
     @Override
@@ -170,7 +170,9 @@ final class StepCalls implements Step.Cases<StepCalls.Call> {
     public Call runUntil(Step.RunUntil step) {
         return () -> {
             Optional<BinlogCoordinates> until = readings.resolve(step.until());
-            return until.isEmpty() ? notRead(step.until()) : new Alignment(line, pause).run(step, until.get());
+            return until.isEmpty()
+                    ? notRead(step.until())
+                    : new Alignment(line, pause, reasonToStopWaiting).run(step, until.get());
         };
     }
 

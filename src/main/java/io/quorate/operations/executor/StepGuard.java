@@ -17,6 +17,11 @@ public interface StepGuard {
         return false;
     }
 
+    /** Why a step should no longer wait for a replica to catch up; it then fails with this reason. */
+    default Optional<String> reasonToStopWaiting() {
+        return Optional.empty();
+    }
+
     /** Closed as soon as one of the two is. */
     default StepGuard and(StepGuard other) {
         StepGuard one = this;
@@ -29,6 +34,11 @@ public interface StepGuard {
             @Override
             public boolean isInDoubt() {
                 return mayBeOpen(one) && mayBeOpen(other);
+            }
+
+            @Override
+            public Optional<String> reasonToStopWaiting() {
+                return one.reasonToStopWaiting().or(other::reasonToStopWaiting);
             }
 
             private static boolean mayBeOpen(StepGuard fence) {

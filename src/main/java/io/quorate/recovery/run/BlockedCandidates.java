@@ -81,14 +81,18 @@ final class BlockedCandidates {
                 .filter(plan -> plan.successor().equals(replica));
     }
 
-    /** Completes with those that are free or no longer answer; with none at the deadline or if the recovery must stop. */
-    CompletionStage<List<InstanceKey>> awaitAnyFree(List<Reading> candidates) {
+    /**
+     * Completes with those that are free or no longer answer; with none at the deadline, if the primary is back, or if the
+     * recovery must stop.
+     */
+    CompletionStage<List<InstanceKey>> awaitAnyFree(List<Reading> candidates, PrimaryReturnPoll primary) {
         CompletableFuture<List<InstanceKey>> freed = new CompletableFuture<>();
-        check(candidates, freed);
+        check(candidates, primary, freed);
         return freed;
     }
 
-    private void check(List<Reading> candidates, CompletableFuture<List<InstanceKey>> freed) {
+    private void check(
+            List<Reading> candidates, PrimaryReturnPoll primary, CompletableFuture<List<InstanceKey>> freed) {
         var unused = Blockages.read(candidates, context).whenComplete((blocked, error) -> {
             if (error != null) {
                 freed.completeExceptionally(error);
@@ -98,11 +102,11 @@ final class BlockedCandidates {
                     .map(Reading::key)
                     .filter(key -> !blocked.containsKey(key))
                     .toList();
-            if (!free.isEmpty() || isOverdue() || context.mustStop()) {
+            if (!free.isEmpty() || isOverdue() || primary.evidence().isPresent() || context.mustStop()) {
                 freed.complete(free);
             } else {
                 CompletableFuture.delayedExecutor(CHECK_EVERY.toMillis(), TimeUnit.MILLISECONDS)
-                        .execute(() -> check(candidates, freed));
+                        .execute(() -> check(candidates, primary, freed));
             }
         });
     }

@@ -47,6 +47,11 @@ final class CatchUpUndo {
                         && strand.failure().isEmpty());
     }
 
+    /** Whether {@link #plan()} returns this candidate to its former source. */
+    boolean returns(InstanceKey candidate) {
+        return returns.containsKey(candidate);
+    }
+
     /** Leaves replication stopped; undoing the freeze starts it. */
     Plan plan() {
         return returns.isEmpty()

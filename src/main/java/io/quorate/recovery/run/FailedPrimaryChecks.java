@@ -15,6 +15,7 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
 
 /** What a {@link PrimaryReplacement} checks about the failed primary before another server takes writes. */
 final class FailedPrimaryChecks {
@@ -25,6 +26,7 @@ final class FailedPrimaryChecks {
     private final Assignment assignment;
     private final InstanceKey failed;
     private final long startedNanos = System.nanoTime();
+    private final AtomicBoolean isOtherServerReported = new AtomicBoolean();
     private boolean haveHooksRun;
 
     FailedPrimaryChecks(RecoveryContext place) {
@@ -59,6 +61,11 @@ final class FailedPrimaryChecks {
                         : CompletableFuture.completedFuture(Optional.empty()));
     }
 
+    /** For a wait that can take minutes; the caller closes it. */
+    PrimaryReturnPoll pollForReturn() {
+        return PrimaryReturnPoll.start(() -> evidenceOfReturn(Optional.empty()));
+    }
+
     /** Evidence that the primary is alive, from replicas whose errors may be older than the failure. */
     CompletionStage<Optional<String>> recheckReplicas(Measurement seen, CompletionStage<Optional<String>> intent) {
         return new ConnectionRecheck(place)
@@ -76,7 +83,9 @@ final class FailedPrimaryChecks {
             if (before.flatMap(identity -> now.map(identity::isContinuedBy)).orElse(true)) {
                 return Optional.of(evidence);
             }
-            place.record("the server at " + failed + " lacks the failed primary's data; the failover continues");
+            if (!isOtherServerReported.getAndSet(true)) {
+                place.record("the server at " + failed + " lacks the failed primary's data; the failover continues");
+            }
             return Optional.empty();
         });
     }

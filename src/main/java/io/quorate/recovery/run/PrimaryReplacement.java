@@ -294,12 +294,21 @@ public final class PrimaryReplacement implements Repair {
             return catchUp(attempt);
         }
         place.record("all candidates are blocked; writes are unavailable until one of them is free: "
-                + awaited.stream().map(Reading::key).sorted().toList());
-        return blockedCandidates.awaitAnyFree(awaited).thenCompose(freed -> {
-            blocked = new HashMap<>(blocked);
-            freed.forEach(blocked::remove);
-            return freeze(attempt.freeze(), attempt.measurement());
-        });
+                + awaited.stream().map(Reading::key).sorted().toList()
+                + "; to continue, end the backup or kill the blocking session on one of them");
+        PrimaryReturnPoll poll = oldPrimary.pollForReturn();
+        return blockedCandidates
+                .awaitAnyFree(awaited, poll)
+                .whenComplete((freed, error) -> poll.close())
+                .thenCompose(freed -> {
+                    Optional<String> back = poll.evidence();
+                    if (back.isPresent()) {
+                        return exits.primaryBackAfterFreeze(back.get(), attempt.freeze());
+                    }
+                    blocked = new HashMap<>(blocked);
+                    freed.forEach(blocked::remove);
+                    return freeze(attempt.freeze(), attempt.measurement());
+                });
     }
 
     private CompletionStage<Repaired> freezePatiently(Measurement measurement, Freeze freeze, String why) {
@@ -324,7 +333,13 @@ public final class PrimaryReplacement implements Repair {
                 .ifPresent(step -> notes.add(
                         "writes are unavailable until this step finishes: " + step.key() + ": " + step.describe()));
         place.recordAll(notes);
-        return runOnCandidate(plan.catchUp(), attempt, this::fenceOldPrimary);
+        PrimaryReturnPoll poll = oldPrimary.pollForReturn();
+        return place.runGuarded(plan.catchUp(), poll)
+                .whenComplete((report, error) -> poll.close())
+                .thenCompose(report -> poll.evidence()
+                        .filter(back -> !report.isDone() && report.fenced().isEmpty())
+                        .map(back -> exits.primaryBackDuringCatchUp(back, report, attempt.freeze()))
+                        .orElseGet(() -> afterSteps(report, attempt, this::fenceOldPrimary)));
     }
 
     // Fence
@@ -409,11 +424,14 @@ public final class PrimaryReplacement implements Repair {
 
     private CompletionStage<Repaired> runOnCandidate(
             Plan steps, Attempt before, Function<Attempt, CompletionStage<Repaired>> next) {
-        return place.run(steps).thenCompose(report -> {
-            exits.tookPromotionSteps(report);
-            Attempt attempt = before.after(report);
-            return report.abortedAt().map(aborted -> ruleOut(aborted, attempt)).orElseGet(() -> next.apply(attempt));
-        });
+        return place.run(steps).thenCompose(report -> afterSteps(report, before, next));
+    }
+
+    private CompletionStage<Repaired> afterSteps(
+            PlanReport report, Attempt before, Function<Attempt, CompletionStage<Repaired>> next) {
+        exits.tookPromotionSteps(report);
+        Attempt attempt = before.after(report);
+        return report.abortedAt().map(aborted -> ruleOut(aborted, attempt)).orElseGet(() -> next.apply(attempt));
     }
 
     private CompletionStage<Repaired> ruleOut(ServerStepsReport aborted, Attempt attempt) {

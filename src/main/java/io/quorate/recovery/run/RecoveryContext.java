@@ -174,6 +174,11 @@ public final class RecoveryContext implements AutoCloseable {
         return executor.run(plan, fence, step -> journal.record(step.describe()));
     }
 
+    /** With a guard in addition to the recovery's own. */
+    CompletionStage<PlanReport> runGuarded(Plan plan, StepGuard additional) {
+        return run(plan, fence.and(additional));
+    }
+
     /** For steps that may outlast the recovery: none changes a server after its end, and no connection stays open. */
     CompletionStage<PlanReport> runObserved(Plan plan, Consumer<StepReport> listener) {
         observedRuns.incrementAndGet();

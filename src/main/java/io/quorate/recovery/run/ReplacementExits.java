@@ -87,6 +87,14 @@ final class ReplacementExits {
                 .thenCompose(ReplacementExits::ended);
     }
 
+    /** @param report of a catch-up that ended early */
+    CompletionStage<Repaired> primaryBackDuringCatchUp(String evidence, PlanReport report, Freeze freeze) {
+        progress.took(report);
+        catchUps.record(report);
+        isCandidateChanged |= !Progress.changed(report).stream().allMatch(catchUps::returns);
+        return primaryBackAfterFreeze(evidence, freeze);
+    }
+
     CompletionStage<Repaired> fencingVetoed(PrimaryFailure failure, String veto, Freeze freeze) {
         return thaw(
                         freeze,

@@ -21,6 +21,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.locks.LockSupport;
 
 /**
  * A small model of one server: what it executed and received, whom it follows, whether it takes writes. Replication
@@ -53,6 +54,7 @@ public final class FakeServer {
     private int looksWithoutReceiving;
     private Optional<BinlogCoordinates> place = Optional.empty();
     private boolean holdsApplying;
+    private volatile boolean waitsInRealTime;
     private int blockageChecks;
     private Optional<Blockage> blockage = Optional.empty();
     private boolean isDiverged;
@@ -130,6 +132,18 @@ public final class FakeServer {
     public synchronized void unblock() {
         blockage = Optional.empty();
         holdsApplying = false;
+    }
+
+    /** Waits that do not succeed take their whole limit, instead of ending at once. */
+    public void waitInRealTime() {
+        waitsInRealTime = true;
+    }
+
+    boolean endWait(boolean isDone, Duration limit) {
+        if (!isDone && waitsInRealTime) {
+            LockSupport.parkNanos(limit.toNanos());
+        }
+        return isDone;
     }
 
     /** How often it was asked what blocks it. */

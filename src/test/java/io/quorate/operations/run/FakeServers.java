@@ -221,14 +221,14 @@ public final class FakeServers implements ServerGateways {
         public boolean awaitRelayLogsApplied(String channel, Duration limit) throws ServerException {
             server.enter("awaitApplied");
             settle(server);
-            return server.hasApplied();
+            return server.endWait(server.hasApplied(), limit);
         }
 
         @Override
         public boolean awaitExecuted(GtidSet set, Duration limit) throws ServerException {
             server.enter("awaitExecuted " + set.toLine());
             settle(server);
-            return server.executed().contains(set);
+            return server.endWait(server.executed().contains(set), limit);
         }
 
         @Override

@@ -2,14 +2,18 @@ package io.quorate.recovery.run;
 
 import static io.quorate.recovery.run.Incident.result;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
 
 import akka.actor.testkit.typed.javadsl.ActorTestKit;
 import io.quorate.hooks.HookPoint;
+import io.quorate.model.Blockage;
 import io.quorate.model.ProbeFailure;
 import io.quorate.model.RecoveryRecord;
 import io.quorate.model.Topologies;
 import io.quorate.operations.run.FakeServer;
+import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.ExecutorService;
@@ -27,6 +31,14 @@ class ReturnedPrimaryTest {
             + db4 io-error gtid=1-903
             """;
 
+    private static final String BACKLOG = """
+            db1 primary refused gtid=1-905
+            + db2 io-error gtid=1-900 retrieved=1-905
+            + db3 io-error gtid=1-900 %s
+            """;
+
+    private static final String NEVER = "rule=must_not";
+    private static final Duration PATIENCE = Duration.ofMinutes(1);
     private static final ActorTestKit KIT = ActorTestKit.create();
     private static final ExecutorService BLOCKING = Executors.newCachedThreadPool();
 
@@ -141,6 +153,81 @@ class ReturnedPrimaryTest {
             assertThat(incident.servers.server(replica).source()).contains(Topologies.key("db1"));
         }
         assertThat(incident.servers.writableAndUp()).isEqualTo(1);
+    }
+
+    @Test
+    void itEndsTheWaitForABlockedCandidate() {
+        Incident waiting = withBlockedRelayLog(NEVER);
+        waiting.servers.server("db2").before("awaitApplied", waiting.servers.server("db1")::comeUp);
+
+        assertAbandoned(waiting, result(waiting.recover()));
+    }
+
+    @Test
+    void itEndsTheCatchUpFromABlockedReplica() {
+        Incident waiting = withBlockedRelayLog("");
+        FakeServer free = waiting.servers.server("db3");
+        free.before("awaitExecuted", waiting.servers.server("db1")::comeUp);
+
+        assertAbandoned(waiting, result(waiting.recover()));
+        assertThat(free.calls()).containsSubsequence("changeSource db2:3306", "changeSource db1:3306");
+    }
+
+    @Test
+    void itEndsTheWaitForAnyCandidateToBecomeFree() {
+        Incident waiting = new Incident(KIT, BLOCKING, """
+                db1 primary refused gtid=1-905
+                + db2 io-error gtid=1-900 retrieved=1-905
+                + db3 io-error gtid=1-900 retrieved=1-905
+                """);
+        waiting.servers.server("db2").block(Blockage.APPLIER_WAITING);
+        waiting.servers.server("db3").block(Blockage.APPLIER_WAITING);
+        waiting.start(waiting.automatic());
+        await().atMost(PATIENCE).until(() -> waiting.servers.server("db3").blockageChecks() > 2);
+
+        waiting.servers.server("db1").comeUp();
+
+        assertAbandoned(waiting, result(waiting.await()));
+    }
+
+    @Test
+    void aRestoredServerAtItsAddressDoesNotEndAWait() {
+        Incident waiting = new Incident(KIT, BLOCKING, BACKLOG.formatted(NEVER).replace("gtid=1-905", "gtid=1-10"));
+        FakeServer restored = waiting.servers.server("db1");
+        FakeServer blocked = waiting.servers.server("db2");
+        blocked.block(Blockage.APPLIER_WAITING);
+        blocked.waitInRealTime();
+        blocked.before("awaitApplied", restored::comeUp);
+        waiting.start(withBlockedRelayLog(NEVER).automatic());
+        await().atMost(PATIENCE).until(() -> Collections.frequency(restored.calls(), "probe") > 1);
+
+        blocked.unblock();
+
+        assertThat(result(waiting.await()).successor()).contains(Topologies.key("db2"));
+        assertThat(restored.isWritable()).isFalse();
+        assertThat(waiting.steps())
+                .filteredOn(step -> step.contains("lacks the failed primary's data"))
+                .hasSize(1);
+    }
+
+    /** Only the relay log of db2 holds the last transactions, and it cannot apply them. */
+    private static Incident withBlockedRelayLog(String ruleOfDb3) {
+        Incident waiting = new Incident(KIT, BLOCKING, BACKLOG.formatted(ruleOfDb3));
+        waiting.servers.server("db2").block(Blockage.APPLIER_WAITING);
+        List.of("db2", "db3").forEach(name -> waiting.servers.server(name).waitInRealTime());
+        return waiting;
+    }
+
+    /** Without participants, the record does not block the next failover for long. */
+    private static void assertAbandoned(Incident waiting, RecoveryRecord.Result result) {
+        assertThat(result.successor()).isEmpty();
+        assertThat(result.participants()).as("%s", waiting.steps()).isEmpty();
+        for (String replica : List.of("db2", "db3")) {
+            assertThat(waiting.servers.server(replica).isReplicating()).isTrue();
+            assertThat(waiting.servers.server(replica).source()).contains(Topologies.key("db1"));
+        }
+        assertThat(waiting.servers.server("db1").isWritable()).isTrue();
+        assertThat(waiting.servers.writableAndUp()).isEqualTo(1);
     }
 
     @Test
