@@ -2,14 +2,17 @@ package io.quorate.mysql.probe;
 
 /** What a probe asks a server: one statement, one table of rows for each. Sent in this order. */
 enum ProbeQuery {
+    /**
+     * Connected replicas, as they registered. First because it is a {@code SHOW}: Connector/J scans the whole of a batch
+     * that begins with {@code SELECT} for an {@code INTO} clause, which costs more than reading the results.
+     */
+    REPLICAS(Need.WANTED),
     /** The variables that a reading needs, as one row. */
     VARIABLES(Need.REQUIRED),
     /** One row for each replication channel. */
     CHANNELS(Need.REQUIRED),
     /** The end of the server's own binary log. */
     BINLOG_POSITION(Need.WANTED),
-    /** Connected replicas, as they registered. */
-    REPLICAS(Need.WANTED),
     /** Threads that send the binary log to somebody. */
     DUMP_THREADS(Need.WANTED),
     /** Threads that apply replicated changes and wait for what only others can give; asked while there is something to apply. */

@@ -12,6 +12,7 @@ import java.sql.SQLException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
+import java.util.Comparator;
 import java.util.EnumMap;
 import java.util.List;
 import java.util.Map;
@@ -245,9 +246,12 @@ public final class ProbeScript {
         return answers;
     }
 
+    /** Required parts first, so that an error that affects all statements marks no optional part as refused. */
     private void askOneByOne(Session session, List<ProbeQuery> parts, Map<ProbeQuery, List<Row>> answers)
             throws SQLException {
-        for (ProbeQuery part : parts) {
+        List<ProbeQuery> ordered = new ArrayList<>(parts);
+        ordered.sort(Comparator.comparing(ProbeQuery::isRequired).reversed());
+        for (ProbeQuery part : ordered) {
             try {
                 answers.put(part, askInAnyForm(session, part));
                 isTold = true;
