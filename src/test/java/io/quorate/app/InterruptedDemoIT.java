@@ -20,6 +20,7 @@ import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Assumptions;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
@@ -60,6 +61,7 @@ class InterruptedDemoIT {
     }
 
     @Test
+    @Tag("long")
     void whileServersAreUnpackedForTheFirstTime() throws IOException, InterruptedException {
         start("-Dquorate.cache=" + emptyCache());
 
@@ -89,6 +91,7 @@ class InterruptedDemoIT {
     }
 
     @Test
+    @Tag("long")
     void whileTheyRun() throws IOException, InterruptedException {
         start("-Dquorate.cache=" + usualCache());
 

@@ -8,6 +8,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.LongFunction;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
@@ -31,6 +32,7 @@ class RaftMutationIT {
     }
 
     @Test
+    @Tag("long")
     void findsEveryDeliberateBug() throws IOException {
         List<Found> found = new ArrayList<>();
         List<String> missed = new ArrayList<>();
