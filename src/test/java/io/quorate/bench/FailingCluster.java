@@ -94,7 +94,11 @@ final class FailingCluster implements AutoCloseable {
             server.replication().follow(source, ReplicationLink.standard());
             SandboxTopology.awaitCaughtUp(server, source, Waiting.LIMIT);
             return true;
-        } catch (SandboxException disconnectedByFencing) {
+        } catch (SandboxException e) {
+            // The fence disconnects clients, so a broken connection is expected.
+            if (!String.valueOf(e.getMessage()).contains("Communications link failure")) {
+                Report.line("rejoin failed: %s", e.getMessage());
+            }
             return false;
         }
     }
