@@ -95,9 +95,10 @@ final class FailingCluster implements AutoCloseable {
             SandboxTopology.awaitCaughtUp(server, source, Waiting.LIMIT);
             return true;
         } catch (SandboxException e) {
+            String reason = String.valueOf(e.getMessage());
             // The fence disconnects clients, so a broken connection is expected.
-            if (!String.valueOf(e.getMessage()).contains("Communications link failure")) {
-                Report.line("rejoin failed: %s", e.getMessage());
+            if (!reason.contains("Communications link failure")) {
+                Report.line("rejoin failed: %s", reason);
             }
             return false;
         }
