@@ -7,7 +7,7 @@ import java.time.Duration;
  *
  * @param connectionId as {@code KILL} takes it
  * @param account {@code user@host}
- * @param since for how long; zero when the server does not tell
+ * @param since for at least how long; zero when the server does not tell
  */
 public record BusyClient(long connectionId, String account, Work work, Duration since) {
 

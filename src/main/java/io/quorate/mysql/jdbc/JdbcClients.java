@@ -25,13 +25,18 @@ final class JdbcClients implements Clients {
                     + " TIMESTAMPDIFF(SECOND, t.trx_started, NOW()) AS age"
                     + " FROM information_schema.innodb_trx t"
                     + " JOIN information_schema.processlist p ON p.id = t.trx_mysql_thread_id"
-                    + " WHERE t.trx_rows_modified > 0 AND t.trx_started <= NOW() - INTERVAL %d SECOND"
+                    + " WHERE t.trx_rows_modified > 0 AND t.trx_started < NOW() - INTERVAL %d SECOND"
                     + " AND p.user <> 'system user' ORDER BY age DESC LIMIT 20";
 
-    /** What writes, or may write, holds an intention at the top, for which closing waits. */
+    /**
+     * Setting {@code read_only} waits for the global intention lock, which every writing statement holds. {@code LOCK
+     * TABLES … WRITE} also holds a {@code SHARED_NO_READ_WRITE} table lock.
+     */
     private static final String INTENTIONS =
             "SELECT DISTINCT t.processlist_id AS id, t.processlist_user AS user, t.processlist_host AS host,"
-                    + " t.processlist_command AS command, t.processlist_time AS age"
+                    + " t.processlist_command AS command, t.processlist_time AS age,"
+                    + " l.owner_thread_id IN (SELECT owner_thread_id FROM performance_schema.metadata_locks"
+                    + " WHERE lock_type = 'SHARED_NO_READ_WRITE' AND lock_status = 'GRANTED') AS locks_tables"
                     + " FROM performance_schema.metadata_locks l"
                     + " JOIN performance_schema.threads t ON t.thread_id = l.owner_thread_id"
                     + " WHERE l.object_type = 'GLOBAL' AND l.lock_type = 'INTENTION_EXCLUSIVE'"
@@ -74,6 +79,9 @@ final class JdbcClients implements Clients {
         return calls.call(session -> {
             Map<Long, BusyClient> all = new LinkedHashMap<>();
             intentions(session).stream()
+                    // The performance schema is no snapshot: a statement can end between the reads of its lock and
+                    // its session, so an idle session with an intention lock alone proves nothing.
+                    .filter(row -> !isIdle(row) || row.numberOrZero("locks_tables") > 0)
                     .map(row -> client(row, isIdle(row) ? BusyClient.Work.TABLE_LOCKS : BusyClient.Work.WRITES))
                     .filter(client -> client.work() == BusyClient.Work.TABLE_LOCKS
                             || client.since().compareTo(atLeast) >= 0)
@@ -85,7 +93,6 @@ final class JdbcClients implements Clients {
         });
     }
 
-    /** Between two statements nothing but {@code LOCK TABLES} keeps an intention. */
     private static boolean isIdle(Row row) {
         return row.textOrEmpty("command").equalsIgnoreCase("Sleep");
     }
@@ -102,12 +109,13 @@ final class JdbcClients implements Clients {
         }
     }
 
+    /** The server subtracts whole seconds, which can overstate an age by up to a second. */
     private static BusyClient client(Row row, BusyClient.Work work) {
         return new BusyClient(
                 row.numberOrZero("id"),
                 row.textOrEmpty("user") + "@" + row.textOrEmpty("host"),
                 work,
-                Duration.ofSeconds(Math.max(0, row.numberOrZero("age"))));
+                Duration.ofSeconds(Math.max(0, row.numberOrZero("age") - 1)));
     }
 
     @Override

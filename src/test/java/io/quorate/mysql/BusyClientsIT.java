@@ -1,0 +1,123 @@
+package io.quorate.mysql;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.quorate.model.BusyClient;
+import io.quorate.sandbox.SandboxServer;
+import io.quorate.sandbox.ServerDistribution;
+import io.quorate.sandbox.ServerSpec;
+import java.sql.Connection;
+import java.sql.SQLException;
+import java.sql.Statement;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicBoolean;
+import org.awaitility.Awaitility;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.TestInstance;
+
+/** A takeover's pre-flight check finds table locks, and does not mistake ordinary writes for them. */
+@TestInstance(TestInstance.Lifecycle.PER_CLASS)
+@SuppressWarnings("NullAway.Init") // set before the first test
+class BusyClientsIT {
+
+    private static final Duration LONG = Duration.ofSeconds(1);
+    private static final Duration PATIENCE = Duration.ofSeconds(60);
+
+    private ServerLab lab;
+    private SandboxServer server;
+
+    @BeforeAll
+    void start() {
+        lab = new ServerLab();
+        lab.require(ServerDistribution.MYSQL_8_0);
+        server = lab.sandbox()
+                .start(ServerSpec.of(ServerDistribution.MYSQL_8_0).with("performance-schema-max-metadata-locks=1000"));
+        server.execute("CREATE DATABASE app", "CREATE TABLE app.t (id INT AUTO_INCREMENT PRIMARY KEY)");
+    }
+
+    @AfterAll
+    void stop() {
+        lab.close();
+    }
+
+    /** The server reads a lock and the state of its session at different moments. */
+    @Test
+    void aStatementThatEndsDuringTheCheckIsNotATableLock() throws Exception {
+        AtomicBoolean isDone = new AtomicBoolean();
+        List<CompletableFuture<Void>> writers = new ArrayList<>();
+        List<BusyClient> found = new ArrayList<>();
+        try (ServerGateway gateway = ServerLab.operating(server.key())) {
+            for (int i = 0; i < 4; i++) {
+                writers.add(CompletableFuture.runAsync(() -> writeUntil(isDone), task -> new Thread(task).start()));
+            }
+            for (int i = 0; i < 1500; i++) {
+                found.addAll(gateway.clients().busy(Duration.ofHours(1)));
+            }
+        } finally {
+            isDone.set(true);
+            writers.forEach(CompletableFuture::join);
+        }
+        assertThat(server.queryOne("SELECT id FROM app.t LIMIT 1")).isPresent();
+        assertThat(found).isEmpty();
+    }
+
+    /** The server subtracts whole seconds, so 1 ms across the end of a second counts as 1 s. */
+    @Test
+    void aTransactionIsNeverReportedAsOlderThanItIs() throws Exception {
+        try (ServerGateway gateway = ServerLab.operating(server.key());
+                Connection connection = server.connect();
+                Statement statement = connection.createStatement()) {
+            gateway.clients().busy(LONG);
+            // Begin late in a second.
+            statement.execute("DO SLEEP((1800000 - MICROSECOND(NOW(6))) % 1000000 / 1000000)");
+            long began = System.nanoTime();
+            statement.execute("BEGIN");
+            statement.execute("INSERT INTO app.t VALUES ()");
+
+            // InnoDB refreshes its transaction list only after 100 ms without a reader.
+            List<BusyClient> found = Awaitility.await()
+                    .atMost(PATIENCE)
+                    .pollInterval(Duration.ofMillis(150))
+                    .until(() -> gateway.clients().busy(LONG), clients -> !clients.isEmpty());
+
+            Duration age = Duration.ofNanos(System.nanoTime() - began);
+            assertThat(found).singleElement().satisfies(client -> {
+                assertThat(client.work()).isEqualTo(BusyClient.Work.IDLE_TRANSACTION);
+                assertThat(client.since()).isGreaterThanOrEqualTo(LONG).isLessThanOrEqualTo(age);
+            });
+            statement.execute("ROLLBACK");
+        }
+    }
+
+    @Test
+    void anIdleSessionWithAWriteLockIsFound() throws Exception {
+        try (ServerGateway gateway = ServerLab.operating(server.key());
+                Connection connection = server.connect();
+                Statement statement = connection.createStatement()) {
+            statement.execute("LOCK TABLES app.t WRITE");
+
+            Awaitility.await()
+                    .atMost(PATIENCE)
+                    .untilAsserted(() -> assertThat(gateway.clients().busy(LONG))
+                            .extracting(BusyClient::work)
+                            .containsExactly(BusyClient.Work.TABLE_LOCKS));
+            statement.execute("UNLOCK TABLES");
+        }
+    }
+
+    private void writeUntil(AtomicBoolean isDone) {
+        try (Connection connection = server.connect();
+                Statement statement = connection.createStatement()) {
+            while (!isDone.get()) {
+                statement.execute("INSERT INTO app.t VALUES ()");
+            }
+        } catch (SQLException e) {
+            throw new IllegalStateException(e);
+        }
+    }
+}
