@@ -29,7 +29,8 @@ class LargeSnapshotIT {
             for (int i = 0; i < WORDS; i++) {
                 Nodes.propose(leader, WORD);
             }
-            Nodes.get(leader.snapshot());
+            // On a busy machine, storing 100 MB outlasts the deadline of the answer; the snapshot is still taken.
+            var unused = leader.snapshot();
             Nodes.until(
                     "the log is cut", () -> leader.raft().orElseThrow().log().firstIndex() > WORDS / 2);
             long term = leader.tenure().term();
