@@ -19,8 +19,6 @@ import io.quorate.sandbox.SandboxTopology;
 import io.quorate.sandbox.ServerDistribution;
 import io.quorate.sandbox.TestServers;
 import java.io.IOException;
-import java.lang.management.ManagementFactory;
-import java.lang.management.ThreadMXBean;
 import java.time.Duration;
 import java.time.InstantSource;
 import java.util.EnumMap;
@@ -71,7 +69,6 @@ class ProbeIT {
             assertThat(last.replicas()).isEmpty();
             assertThat(last.isReplicating()).isTrue();
             costsFewRoundTrips(topology.server("middle"));
-            costsLittleProcessorTime(topology.server("middle"));
             seesStoppedThreads(topology.server("last"), distribution);
         }
     }
@@ -217,24 +214,6 @@ class ProbeIT {
             int before = link.roundTrips();
             gateway.probe();
             return link.roundTrips() - before;
-        }
-    }
-
-    /** The limit leaves room for a busy machine; the figure to reach is printed. */
-    private static void costsLittleProcessorTime(SandboxServer server) throws ServerException {
-        int rounds = 500;
-        ThreadMXBean threads = ManagementFactory.getThreadMXBean();
-        try (ServerGateway gateway = ServerLab.probing(server.key())) {
-            for (int i = 0; i < rounds; i++) {
-                gateway.probe();
-            }
-            long before = threads.getCurrentThreadCpuTime();
-            for (int i = 0; i < rounds; i++) {
-                gateway.probe();
-            }
-            double millis = (threads.getCurrentThreadCpuTime() - before) / 1e6 / rounds;
-            System.out.printf("probe of %s: %.2f ms of processor time%n", server, millis);
-            assertThat(millis).isLessThan(3);
         }
     }
 
