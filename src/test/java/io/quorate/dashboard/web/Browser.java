@@ -1,5 +1,6 @@
 package io.quorate.dashboard.web;
 
+import io.quorate.sandbox.FreePort;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
@@ -76,7 +77,7 @@ public final class Browser implements AutoCloseable {
         options.setCapability("goog:loggingPrefs", logs);
         ChromeDriverService service = new ChromeDriverService.Builder()
                 .usingDriverExecutable(driverBinary.toFile())
-                .usingAnyFreePort()
+                .usingPort(FreePort.take())
                 .build();
         return new Browser(profile, new ChromeDriver(service, options));
     }
