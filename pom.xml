@@ -561,6 +561,9 @@
               <excludes>
                 <exclude>**/cluster/*</exclude>
                 <exclude>**/story/*</exclude>
+                <exclude>**/ClientGroupIT.java</exclude>
+                <exclude>**/InterruptedDemoIT.java</exclude>
+                <exclude>**/LeaderDiesDuringRecoveryIT.java</exclude>
               </excludes>
             </configuration>
           </execution>
@@ -574,6 +577,9 @@
               <includes>
                 <include>**/cluster/*IT.java</include>
                 <include>**/story/*IT.java</include>
+                <include>**/ClientGroupIT.java</include>
+                <include>**/InterruptedDemoIT.java</include>
+                <include>**/LeaderDiesDuringRecoveryIT.java</include>
               </includes>
             </configuration>
           </execution>
