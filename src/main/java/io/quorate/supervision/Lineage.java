@@ -272,16 +272,16 @@ public final class Lineage {
         TreeSet<InstanceKey> members = new TreeSet<>(home.members());
         entry.members().stream().filter(fenced::contains).forEach(members::add);
         boolean isAnother = !members.equals(entry.members());
-        boolean isSettled = isAnother && (isAtRest(home, now) || hasOnlyGrown(entry, home, taken));
+        boolean isSettled = isAnother && (isAtRest(home, now) || hasOnlyGrown(entry, members, taken));
         if (!isSettled && entry.alias().equals(home.alias())) {
             return Optional.empty();
         }
         return Optional.of(new Review(home.name(), home.alias(), isSettled ? members : entry.members()));
     }
 
-    private static boolean hasOnlyGrown(Entry entry, Seen home, Taken taken) {
-        return home.members().containsAll(entry.members())
-                && taken.isDisjointFrom(home.members().stream()
+    private static boolean hasOnlyGrown(Entry entry, Set<InstanceKey> members, Taken taken) {
+        return members.containsAll(entry.members())
+                && taken.isDisjointFrom(members.stream()
                         .filter(key -> !entry.members().contains(key))
                         .toList());
     }

@@ -21,7 +21,7 @@ class ClusterIdentityIT {
     void idAliasAndPublishedHeadFollowAFailoverAndWhatSomebodyDidByHand() {
         try (FailoverFixture fixture =
                 FailoverFixture.start(ServerDistribution.MYSQL_8_0, builder -> builder.replicas(3))) {
-            fixture.awaitView("it has an id", cluster -> cluster.id().isPresent());
+            awaitAllRecorded(fixture);
             String id = fixture.view().flatMap(ClusterView::id).orElseThrow();
             fixture.operator().command("set-cluster-alias/" + fixture.primary().key() + "?alias=shop");
 
@@ -62,6 +62,7 @@ class ClusterIdentityIT {
             fixture.awaitView(
                     "it is called shop",
                     cluster -> cluster.id().isPresent() && cluster.alias().equals("shop"));
+            awaitAllRecorded(fixture);
             SandboxServer taken = fixture.server("replica3");
             taken.replication().stop();
             taken.replication().reset();
@@ -88,6 +89,20 @@ class ClusterIdentityIT {
                             .isPresent());
             assertThat(recovery.successor()).isNotEqualTo(Optional.of(taken.key()));
         }
+    }
+
+    /** A cluster can get its id in the middle of discovery; its other servers are recorded up to 2 s later. */
+    private static void awaitAllRecorded(FailoverFixture fixture) {
+        fixture.awaitView(
+                "all servers are recorded",
+                cluster -> cluster.id().isPresent()
+                        && fixture.node()
+                                .readModel()
+                                .state()
+                                .clusters()
+                                .named(cluster.name())
+                                .filter(entry -> entry.members().size() == cluster.size())
+                                .isPresent());
     }
 
     private static void awaitHead(FailoverFixture fixture, String id, SandboxServer head) {
