@@ -7,6 +7,7 @@ import io.quorate.model.gtid.GtidSet;
 import io.quorate.sandbox.ReplicaSpec;
 import io.quorate.sandbox.SandboxServer;
 import io.quorate.sandbox.ServerDistribution;
+import io.quorate.sandbox.ServerSpec;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -93,9 +94,11 @@ class DeadPrimaryIT {
     /** A replica that waits for the rest of a transaction takes a minute to stop, unless it is told that none will come. */
     @Test
     void aTransactionThatWasCutOffHoldsNobodyUp() {
-        try (FailoverFixture fixture =
-                FailoverFixture.start(ServerDistribution.MYSQL_8_0, builder -> builder.replicas(2))) {
-            fixture.killWhileSending(fixture.server("replica1"));
+        try (FailoverFixture fixture = FailoverFixture.start(
+                ServerDistribution.MYSQL_8_0,
+                builder -> builder.primary(ServerSpec::behindLink).replicas(2))) {
+            LargeTransaction.prepare(fixture, fixture.servers().replicas())
+                    .killWhileSendingTo(fixture.server("replica1"));
             RecoveryRecord recovery = fixture.awaitRecovery();
             fixture.aftermathOf(recovery).isFollowedByAll();
             assertThat(Duration.between(recovery.startedAt(), recovery.ended().orElseThrow()))

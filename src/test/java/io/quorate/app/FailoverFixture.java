@@ -171,21 +171,6 @@ final class FailoverFixture implements AutoCloseable {
         replica.execute("STOP " + (saysReplica ? "REPLICA" : "SLAVE") + " IO_THREAD");
     }
 
-    /** Kills the primary when this replica of it has the beginning of a transaction, and not yet the end. */
-    void killWhileSending(SandboxServer replica) {
-        primary()
-                .execute(
-                        "CREATE TABLE app.large (id INT AUTO_INCREMENT PRIMARY KEY, content LONGTEXT)",
-                        "INSERT INTO app.large (content) WITH RECURSIVE n (i) AS (SELECT 1 UNION ALL SELECT i + 1 FROM n"
-                                + " WHERE i < 100) SELECT REPEAT('x', 1000000) FROM n");
-        waiting("the transaction is on its way")
-                .pollInterval(Duration.ofMillis(2))
-                .until(() -> !replica.replication()
-                        .status("Read_Source_Log_Pos")
-                        .equals(replica.replication().status("Exec_Source_Log_Pos")));
-        primary().kill();
-    }
-
     /** Registers a promotion rule. */
     void rule(String replica, PromotionRule rule) {
         operator().rule(server(replica).key(), rule.word());

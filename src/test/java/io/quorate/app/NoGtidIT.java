@@ -7,6 +7,10 @@ import io.quorate.model.PromotionRule;
 import io.quorate.model.RecoveryRecord;
 import io.quorate.sandbox.SandboxServer;
 import io.quorate.sandbox.ServerDistribution;
+import io.quorate.sandbox.ServerSpec;
+import java.sql.Connection;
+import java.sql.SQLException;
+import java.sql.Statement;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.LongStream;
@@ -103,18 +107,16 @@ class NoGtidIT {
     /** Those that received the same follow, wherever that was; others are named, and none of them replicates nonsense. */
     @Test
     void withoutMarkersThoseFollowThatGotAsFar() {
-        try (FailoverFixture fixture =
-                FailoverFixture.byPosition(ServerDistribution.MYSQL_8_0, builder -> builder.replicas(3), Map.of())) {
+        try (FailoverFixture fixture = FailoverFixture.byPosition(
+                ServerDistribution.MYSQL_8_0,
+                builder -> builder.primary(ServerSpec::behindLink).replicas(3),
+                Map.of())) {
             SandboxServer behind = fixture.server("replica1");
             FailoverFixture.stopReceiving(behind);
             fixture.awaitRows(20);
-            fixture.load().stop();
-            long written = fixture.load().acknowledged();
             List<SandboxServer> others = List.of(fixture.server("replica2"), fixture.server("replica3"));
-            FailoverFixture.waiting("two have all")
-                    .until(() -> others.stream()
-                            .allMatch(replica -> Inspection.of(replica).rowsUpTo(written) == written));
-            fixture.killWhileSending(others.get(0));
+            LargeTransaction.prepare(fixture, others).killWhileSendingTo(others.get(0));
+            long written = fixture.load().acknowledged();
 
             RecoveryRecord recovery = fixture.awaitRecovery();
             fixture.aftermathOf(recovery)
@@ -126,6 +128,44 @@ class NoGtidIT {
                     .anySatisfy(step -> assertThat(step)
                             .startsWith("lost: " + behind.key() + ": it is at ")
                             .endsWith("(AutoPseudoGTID)"));
+        }
+    }
+
+    /** Until its SQL thread has worked through the relay log, the candidate seems to be ahead of the other replica. */
+    @Test
+    void aTransactionThatWasCutOffOnABlockedCandidateLosesNoReplica() throws SQLException {
+        try (FailoverFixture fixture = FailoverFixture.byPosition(
+                ServerDistribution.MYSQL_8_0,
+                builder -> builder.primary(ServerSpec::behindLink).replicas(2),
+                Map.of())) {
+            SandboxServer candidate = fixture.server("replica1");
+            SandboxServer other = fixture.server("replica2");
+            LargeTransaction transaction = LargeTransaction.prepare(fixture, List.of(candidate, other));
+            FailoverFixture.stopReceiving(other);
+            try (Connection backup = candidate.connect();
+                    Statement lock = backup.createStatement()) {
+                lock.execute("LOCK TABLES app.large READ");
+                transaction.killWhileSendingTo(candidate);
+                FailoverFixture.waiting("a candidate is chosen")
+                        .until(() -> fixture.recoveries().stream()
+                                .flatMap(recovery -> recovery.undertaking().stream())
+                                .anyMatch(intent -> intent.successor().isPresent()));
+            }
+
+            RecoveryRecord recovery = fixture.awaitRecovery();
+
+            assertThat(recovery.successor()).contains(candidate.key());
+            assertThat(recovery.result().orElseThrow().lostReplicas())
+                    .as("%s", fixture.steps(recovery))
+                    .isEmpty();
+            assertThat(recovery.result().orElseThrow().isSuccessful()).isTrue();
+            other.replication().start();
+            fixture.aftermathOf(recovery)
+                    .isFollowedByAll()
+                    .hasRowsUpTo(fixture.load().acknowledged());
+            assertThat(List.of(candidate, other))
+                    .allSatisfy(server -> assertThat(server.queryOne("SELECT COUNT(*) FROM app.large"))
+                            .contains("0"));
         }
     }
 }

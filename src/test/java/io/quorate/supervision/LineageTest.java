@@ -250,7 +250,8 @@ class LineageTest {
         watch(Lineage.CERTAIN, fenced, called("shop", "db2", WRITABLE, "db2"));
 
         watch(Duration.ZERO, fenced, called("shop", "db2", WRITABLE, "db2 db3 db4"));
-        assertThat(state.clusters().named("db2:3306").orElseThrow().members()).hasSameElementsAs(keys("db1 db2 db3 db4"));
+        assertThat(state.clusters().named("db2:3306").orElseThrow().members())
+                .hasSameElementsAs(keys("db1 db2 db3 db4"));
 
         watch(Duration.ZERO, fenced, called("shop", "db2", READ_ONLY, "db2"), seen("db3", WRITABLE, "db3 db4"));
         watch(Lineage.CERTAIN, fenced, seen("db3", WRITABLE, "db2 db3 db4"));

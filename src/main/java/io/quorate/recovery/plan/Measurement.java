@@ -42,6 +42,13 @@ public record Measurement(
         return new Measurement(current, gone, ruledOut, fresh.connecting);
     }
 
+    /** With a newer reading of one replica. */
+    public Measurement with(Reading newer) {
+        Map<InstanceKey, Reading> changed = new TreeMap<>(readings);
+        changed.put(newer.key(), newer);
+        return new Measurement(changed, failures, ruledOut, connecting);
+    }
+
     /** With what blocks each replica; one whose I/O thread did not stop is blocked by that. */
     public Measurement blockedBy(Map<InstanceKey, Blockage> blockages) {
         Map<InstanceKey, Reading> marked = new TreeMap<>(readings);

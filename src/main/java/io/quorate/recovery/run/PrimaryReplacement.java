@@ -339,7 +339,15 @@ public final class PrimaryReplacement implements Repair {
                 .thenCompose(report -> poll.evidence()
                         .filter(back -> !report.isDone() && report.fenced().isEmpty())
                         .map(back -> exits.primaryBackDuringCatchUp(back, report, attempt.freeze()))
-                        .orElseGet(() -> afterSteps(report, attempt, this::fenceOldPrimary)));
+                        .orElseGet(() -> afterSteps(report, attempt, done -> afterCatchUp(done, report))));
+    }
+
+    private CompletionStage<Repaired> afterCatchUp(Attempt attempt, PlanReport report) {
+        return new AppliedPosition(place, planner)
+                .correct(failure, attempt.plan(), attempt.measurement(), report)
+                .thenCompose(corrected -> fenceOldPrimary(corrected
+                        .map(now -> new Attempt(now.plan(), now.measurement(), attempt.freeze(), attempt.done()))
+                        .orElse(attempt)));
     }
 
     // Fence

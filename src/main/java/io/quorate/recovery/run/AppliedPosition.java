@@ -1,0 +1,84 @@
+package io.quorate.recovery.run;
+
+import io.quorate.model.InstanceKey;
+import io.quorate.model.ReplicationChannel;
+import io.quorate.operations.executor.PlanReport;
+import io.quorate.operations.plan.Plan;
+import io.quorate.operations.plan.Stage;
+import io.quorate.operations.plan.Step;
+import io.quorate.operations.plan.Strand;
+import io.quorate.recovery.plan.DeadPrimaryPlanner;
+import io.quorate.recovery.plan.Measurement;
+import io.quorate.recovery.plan.PrimaryFailure;
+import io.quorate.recovery.plan.Reading;
+import io.quorate.recovery.plan.RecoveryPlan;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+
+/**
+ * Corrects a plan without GTIDs once the successor has applied its relay logs. Its received position may have been inside a
+ * transaction that was cut off; replicas that seemed to be behind may then be at its real position, and can follow.
+ */
+final class AppliedPosition {
+
+    record Corrected(RecoveryPlan plan, Measurement measurement) {}
+
+    private final RecoveryContext context;
+    private final DeadPrimaryPlanner planner;
+
+    AppliedPosition(RecoveryContext context, DeadPrimaryPlanner planner) {
+        this.context = context;
+        this.planner = planner;
+    }
+
+    /**
+     * A plan with the same successor that loses fewer replicas; empty when the plan stands.
+     *
+     * @param catchUp the report of the plan's completed catch-up
+     */
+    CompletionStage<Optional<Corrected>> correct(
+            PrimaryFailure failure, RecoveryPlan plan, Measurement before, PlanReport catchUp) {
+        InstanceKey successor = plan.successor();
+        Reading chosen = before.readings().get(successor);
+        if (chosen == null
+                || chosen.channels().stream().allMatch(ReplicationChannel::usesGtid)
+                || plan.lost().keySet().stream().noneMatch(before.readings()::containsKey)
+                || plan.catchUp().isEmpty()
+                || !onlyAppliesRelayLogs(plan.catchUp())) {
+            return CompletableFuture.completedFuture(Optional.empty());
+        }
+        Plan read = Plan.of(Stage.of(
+                "Read the applied position of " + successor,
+                Strand.of(successor, Strand.IfItFails.NOTE, new Step.ReadPositions(successor))));
+        return context.run(read)
+                .thenApply(report -> Optional.ofNullable(Progress.measurement(catchUp.then(report))
+                                .readings()
+                                .get(successor))
+                        .flatMap(applied -> replan(failure, plan, before.with(applied))));
+    }
+
+    private Optional<Corrected> replan(PrimaryFailure failure, RecoveryPlan first, Measurement measurement) {
+        Measurement onlySuccessor = measurement;
+        for (InstanceKey key : measurement.readings().keySet()) {
+            if (!key.equals(first.successor())) {
+                onlySuccessor = onlySuccessor.rulingOut(key, first.successor() + " is already chosen");
+            }
+        }
+        return planner.decide(failure, onlySuccessor)
+                .fold(Optional::of, refusal -> Optional.<RecoveryPlan>empty())
+                .filter(plan -> plan.successor().equals(first.successor())
+                        && onlyAppliesRelayLogs(plan.catchUp())
+                        && first.holders().containsAll(plan.holders())
+                        && first.lost().keySet().containsAll(plan.lost().keySet())
+                        && plan.lost().size() < first.lost().size())
+                .map(plan -> new Corrected(plan, measurement));
+    }
+
+    private static boolean onlyAppliesRelayLogs(Plan plan) {
+        return plan.stages().stream()
+                .flatMap(stage -> stage.strands().stream())
+                .flatMap(strand -> strand.steps().stream())
+                .allMatch(step -> step instanceof Step.AwaitRelayLogsApplied);
+    }
+}

@@ -1,0 +1,50 @@
+package io.quorate.app;
+
+import io.quorate.sandbox.SandboxServer;
+import io.quorate.sandbox.StallableLink;
+import java.time.Duration;
+import java.util.List;
+
+/** A transaction that the primary's death cuts off. The primary must be behind a link, which slows the transfer. */
+final class LargeTransaction {
+
+    private final SandboxServer primary;
+
+    private LargeTransaction(SandboxServer primary) {
+        this.primary = primary;
+    }
+
+    /** Stops the load and creates the table; these replicas are then at the end of the primary's binary log. */
+    static LargeTransaction prepare(FailoverFixture fixture, List<SandboxServer> replicas) {
+        fixture.load().stop();
+        fixture.primary().execute("CREATE TABLE app.large (id INT PRIMARY KEY, content LONGTEXT)");
+        LargeTransaction transaction = new LargeTransaction(fixture.primary());
+        long end = transaction.endOfLog();
+        FailoverFixture.waiting("the table is replicated")
+                .until(() -> replicas.stream().allMatch(replica -> position(replica, "Exec") == end));
+        return transaction;
+    }
+
+    /** Kills the primary when this replica has received some of the rows. All of them would take about a minute. */
+    void killWhileSendingTo(SandboxServer replica) {
+        StallableLink link = primary.link().orElseThrow();
+        long start = endOfLog();
+        link.slowBy(Duration.ofMillis(50));
+        primary.execute("INSERT INTO app.large WITH RECURSIVE n (i) AS (SELECT 1 UNION ALL SELECT i + 1 FROM n"
+                + " WHERE i < 1000) SELECT i, REPEAT('x', 20000) FROM n");
+        FailoverFixture.waiting("the transaction is on its way")
+                .until(() -> position(replica, "Read") > start + 50_000);
+        primary.kill();
+        link.cut();
+    }
+
+    private long endOfLog() {
+        return Long.parseLong(
+                primary.queryColumn("SHOW MASTER STATUS", "Position").orElseThrow());
+    }
+
+    private static long position(SandboxServer replica, String which) {
+        return Long.parseLong(
+                replica.replication().status(which + "_Source_Log_Pos").orElseThrow());
+    }
+}
