@@ -11,10 +11,21 @@ import java.util.Optional;
  *     gtid_binlog_pos} if that is empty) united with {@code gtid_binlog_state}, which tells who wrote what
  * @param purged {@code gtid_purged}; empty on MariaDB
  * @param errant what this server has and its source has not, computed when both were probed; empty set when none
+ * @param logStart read only on servers that accept writes or have no source
  */
-public record GtidState(String mode, Optional<GtidSet> executed, Optional<GtidSet> purged, Optional<GtidSet> errant) {
+public record GtidState(
+        String mode,
+        Optional<GtidSet> executed,
+        Optional<GtidSet> purged,
+        Optional<GtidSet> errant,
+        Optional<BinlogStart> logStart) {
 
     public static final GtidState NONE = new GtidState("", Optional.empty(), Optional.empty(), Optional.empty());
+
+    /** Without the start of the binary log. */
+    public GtidState(String mode, Optional<GtidSet> executed, Optional<GtidSet> purged, Optional<GtidSet> errant) {
+        this(mode, executed, purged, errant, Optional.empty());
+    }
 
     /** Whether the server can position replicas by Oracle GTIDs. */
     public boolean supportsOracleGtid() {
@@ -26,6 +37,10 @@ public record GtidState(String mode, Optional<GtidSet> executed, Optional<GtidSe
     }
 
     public GtidState withErrant(GtidSet set) {
-        return new GtidState(mode, executed, purged, Optional.of(set));
+        return new GtidState(mode, executed, purged, Optional.of(set), logStart);
+    }
+
+    public GtidState withLogStart(Optional<BinlogStart> start) {
+        return start.equals(logStart) ? this : new GtidState(mode, executed, purged, errant, start);
     }
 }

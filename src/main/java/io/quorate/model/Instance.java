@@ -51,7 +51,8 @@ public record Instance(
         boolean usesPseudoGtid,
         boolean replicationCredentialsAvailable,
         Hindrances hindrances,
-        ScheduledEvents events) {
+        ScheduledEvents events,
+        ServerSettings settings) {
 
     public Instance {
         channels = List.copyOf(channels);
@@ -164,7 +165,8 @@ public record Instance(
                 usesPseudoGtid,
                 replicationCredentialsAvailable,
                 hindrances,
-                events);
+                events,
+                settings);
     }
 
     /** The same server, for whose cluster markers are written or not. */
@@ -192,6 +194,7 @@ public record Instance(
                 isUsed,
                 replicationCredentialsAvailable,
                 hindrances,
-                events);
+                events,
+                settings);
     }
 }

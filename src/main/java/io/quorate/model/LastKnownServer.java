@@ -237,6 +237,7 @@ public record LastKnownServer(
                 profile.logging().usesPseudoGtid(),
                 false,
                 Hindrances.NONE,
-                ScheduledEvents.ofRunning(profile.runningEvents()));
+                ScheduledEvents.ofRunning(profile.runningEvents()),
+                ServerSettings.NONE);
     }
 }

@@ -21,6 +21,8 @@ import java.util.Optional;
  * @param configuredDelay the delay an operator asked for; zero when none
  * @param isFiltered whether any replicate-do or replicate-ignore rule is set
  * @param security what must be kept when the replica is pointed elsewhere
+ * @param ioState {@code Replica_IO_State}, in the server's words; empty when the thread is stopped
+ * @param sqlState {@code Replica_SQL_Running_State}, likewise
  */
 public record ReplicationChannel(
         String name,
@@ -39,7 +41,50 @@ public record ReplicationChannel(
         ReplicationLag lag,
         Duration configuredDelay,
         boolean isFiltered,
-        ChannelSecurity security) {
+        ChannelSecurity security,
+        String ioState,
+        String sqlState) {
+
+    /** Without the threads' state texts. */
+    public ReplicationChannel(
+            String name,
+            InstanceKey source,
+            String sourceUuid,
+            String user,
+            ThreadState ioThread,
+            ThreadState sqlThread,
+            ReplicationError ioError,
+            ReplicationError sqlError,
+            BinlogCoordinates readCoordinates,
+            BinlogCoordinates executedCoordinates,
+            BinlogCoordinates relayCoordinates,
+            Optional<GtidSet> retrievedGtids,
+            Positioning gtidMode,
+            ReplicationLag lag,
+            Duration configuredDelay,
+            boolean isFiltered,
+            ChannelSecurity security) {
+        this(
+                name,
+                source,
+                sourceUuid,
+                user,
+                ioThread,
+                sqlThread,
+                ioError,
+                sqlError,
+                readCoordinates,
+                executedCoordinates,
+                relayCoordinates,
+                retrievedGtids,
+                gtidMode,
+                lag,
+                configuredDelay,
+                isFiltered,
+                security,
+                "",
+                "");
+    }
 
     /** How a channel finds its place in the source's log. */
     public enum Positioning {
@@ -95,7 +140,9 @@ public record ReplicationChannel(
                 lag,
                 configuredDelay,
                 isFiltered,
-                security);
+                security,
+                ioState,
+                sqlState);
     }
 
     /** The same link to another source, its threads in these states. */
@@ -117,7 +164,9 @@ public record ReplicationChannel(
                 lag,
                 configuredDelay,
                 isFiltered,
-                security);
+                security,
+                ioState,
+                sqlState);
     }
 
     /** The same link once its I/O thread has lost the source and tries to reach it again. */
@@ -139,6 +188,8 @@ public record ReplicationChannel(
                 lag,
                 configuredDelay,
                 isFiltered,
-                security);
+                security,
+                ioState,
+                sqlState);
     }
 }

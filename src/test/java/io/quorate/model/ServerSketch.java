@@ -87,6 +87,8 @@ final class ServerSketch {
     String binlogFilter = "";
     List<String> missingPrivileges = List.of();
     final TreeMap<String, String> tags = new TreeMap<>();
+    final TreeMap<String, String> settings = new TreeMap<>();
+    final TreeMap<String, String> persisted = new TreeMap<>();
     boolean tls;
     String user = "repl";
     Optional<String> read = Optional.empty();
@@ -199,7 +201,8 @@ final class ServerSketch {
                 pseudoGtid,
                 credentials,
                 new Hindrances(full, waitsFor).withMissingPrivileges(missingPrivileges),
-                new ScheduledEvents(ScheduledEvents.Scheduler.ON, eventAccess, events));
+                new ScheduledEvents(ScheduledEvents.Scheduler.ON, eventAccess, events),
+                new ServerSettings(settings, persisted));
     }
 
     String uuid() {

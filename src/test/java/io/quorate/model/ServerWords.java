@@ -129,6 +129,8 @@ final class ServerWords {
         value("binlog-filter", (s, v) -> s.binlogFilter = v);
         value("lacks", (s, v) -> s.missingPrivileges = List.of(v));
         value("tag", (s, v) -> s.tags.put(v, "drawn"));
+        value("set", (s, v) -> s.settings.put(v.split(":", 2)[0], v.split(":", 2)[1]));
+        value("persisted", (s, v) -> s.persisted.put(v.split(":", 2)[0], v.split(":", 2)[1]));
         flag("tls", s -> s.tls = true);
         value("user", (s, v) -> s.user = v);
         value("read", (s, v) -> s.read = Optional.of(v));

@@ -12,6 +12,7 @@ import io.quorate.model.ReplicationLag;
 import io.quorate.model.ScheduledEvents;
 import io.quorate.model.SemiSync;
 import io.quorate.model.SemiSyncSettings;
+import io.quorate.model.ServerSettings;
 import io.quorate.model.ServerVersion;
 import io.quorate.model.gtid.GtidSet;
 import io.quorate.mysql.BinaryLogs;
@@ -110,7 +111,8 @@ final class ScriptedGateway implements ServerGateway {
                 false,
                 false,
                 Hindrances.NONE,
-                ScheduledEvents.NONE);
+                ScheduledEvents.NONE,
+                ServerSettings.NONE);
     }
 
     @Override

@@ -16,6 +16,7 @@ import io.quorate.model.ReplicationError;
 import io.quorate.model.ReplicationLag;
 import io.quorate.model.ScheduledEvents;
 import io.quorate.model.SemiSync;
+import io.quorate.model.ServerSettings;
 import io.quorate.model.ServerVersion;
 import io.quorate.model.ThreadState;
 import io.quorate.model.Topology;
@@ -93,7 +94,8 @@ public final class SampleServers {
                 false,
                 true,
                 Hindrances.NONE,
-                ScheduledEvents.NONE);
+                ScheduledEvents.NONE,
+                ServerSettings.NONE);
     }
 
     private static ReplicationChannel channel(String source, ThreadState threads) {

@@ -77,7 +77,9 @@ final class ChannelReader {
                 lag(row),
                 Duration.ofSeconds(Math.max(0, row.numberOrZero("sql_delay"))),
                 isFiltered(row),
-                security(row));
+                security(row),
+                row.textOrEmpty("replica_io_state", "slave_io_state"),
+                row.textOrEmpty("replica_sql_running_state", "slave_sql_running_state"));
     }
 
     /** A detached source ({@code //host}) keeps its name: it is resolved by nobody. */

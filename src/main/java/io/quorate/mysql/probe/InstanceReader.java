@@ -33,6 +33,7 @@ public final class InstanceReader {
     private final Settings.Probing settings;
     private final PeerNames names;
     private final GtidCache gtids = new GtidCache();
+    private final SettingsReader serverSettings = new SettingsReader();
 
     /** @param names what to make of the names that the server reports of others */
     public InstanceReader(Settings.Probing settings, PeerNames names) {
@@ -57,7 +58,7 @@ public final class InstanceReader {
                 isReadOnly(reading),
                 variables.isYes("super_read_only") || isClosedForAll(variables),
                 binaryLog(reading),
-                gtid(variables),
+                gtid(variables).withLogStart(reading.logStart()),
                 channels,
                 lag(reading, channels),
                 SemiSyncReader.read(variables, reading.rows(ProbeQuery.SEMI_SYNC_STATUS), priority),
@@ -75,7 +76,8 @@ public final class InstanceReader {
                         .orElse(false),
                 credentialsAvailable(reading),
                 hindrances(reading).withMissingPrivileges(missingPrivileges(reading)),
-                EventReader.read(reading));
+                EventReader.read(reading),
+                serverSettings.read(variables, reading.rows(ProbeQuery.PERSISTED)));
     }
 
     private static Hindrances hindrances(ProbeRows reading) {

@@ -36,6 +36,8 @@ enum ProbeQuery {
     GRANTS(Need.SELDOM),
     /** Whether the account of the replication channel can be read. */
     CREDENTIALS(Need.SELDOM),
+    /** Variables of the server's role that {@code SET PERSIST} has stored. */
+    PERSISTED(Need.SELDOM),
     /** Names of the variables that the server has; plugins bring and take some while it runs. */
     VARIABLE_NAMES(Need.SELDOM);
 

@@ -1,5 +1,6 @@
 package io.quorate.mysql.probe;
 
+import io.quorate.model.BinlogStart;
 import io.quorate.model.ServerVersion;
 import io.quorate.mysql.Question;
 import io.quorate.mysql.sql.Row;
@@ -21,7 +22,18 @@ public record ProbeRows(
         Map<ProbeQuery, List<Row>> answers,
         Map<Question, String> userAnswers,
         Duration uptime,
-        boolean refusesClients) {
+        boolean refusesClients,
+        Optional<BinlogStart> logStart) {
+
+    /** Without the start of the binary log. */
+    public ProbeRows(
+            ServerVersion version,
+            Map<ProbeQuery, List<Row>> answers,
+            Map<Question, String> userAnswers,
+            Duration uptime,
+            boolean refusesClients) {
+        this(version, answers, userAnswers, uptime, refusesClients, Optional.empty());
+    }
 
     Row variables() {
         return rows(ProbeQuery.VARIABLES).stream().findFirst().orElseGet(Row::of);

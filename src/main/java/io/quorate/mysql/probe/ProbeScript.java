@@ -44,6 +44,7 @@ public final class ProbeScript {
     private final Map<ProbeQuery, Integer> chosenForms = new EnumMap<>(ProbeQuery.class);
     private final Map<ProbeQuery, Long> refusedAt = new EnumMap<>(ProbeQuery.class);
     private final Map<ProbeQuery, List<Row>> seldomAnswers = new EnumMap<>(ProbeQuery.class);
+    private final BinlogStartReader logStart = new BinlogStartReader();
     private @Nullable ServerProfile profile;
     private Map<ProbeQuery, List<String>> forms = Map.of();
     private long seldomAskedAt;
@@ -78,6 +79,7 @@ public final class ProbeScript {
         chosenForms.clear();
         refusedAt.clear();
         seldomAnswers.clear();
+        logStart.forget();
     }
 
     /** Learns the version and what the server has, if not known yet; one round trip. */
@@ -180,7 +182,8 @@ public final class ProbeScript {
                 answers,
                 userQueries.ask(session, blocked),
                 uptime(),
-                refusesClients || session.isThroughBackDoor());
+                refusesClients || session.isThroughBackDoor(),
+                logStart.read(session, current.version(), answers, blocked));
     }
 
     /** A new backlog is explained in the same probe, or readiness could name a locked replica until the next one. */

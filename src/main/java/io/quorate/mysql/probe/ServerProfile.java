@@ -78,6 +78,9 @@ public record ServerProfile(
         if (has("event_scheduler")) {
             forms.put(ProbeQuery.EVENTS, List.of(EventReader.QUERY));
         }
+        if (hasPerformanceSchema && !version.isMariaDb() && version.isAtLeast(8, 0, 0)) {
+            forms.put(ProbeQuery.PERSISTED, List.of(SettingsReader.PERSISTED));
+        }
         if (version.isNdb()) {
             forms.put(ProbeQuery.NDB_NODES, List.of(NDB_NODES));
         }

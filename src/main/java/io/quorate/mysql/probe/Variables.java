@@ -18,8 +18,6 @@ final class Variables {
 
     /** Old and new names side by side; where a server has both, the reader takes the first it finds. */
     static final List<String> USED = List.of(
-            "version",
-            "version_comment",
             "hostname",
             "report_host",
             "server_id",
@@ -32,8 +30,6 @@ final class Variables {
             "log_slave_updates",
             "binlog_format",
             "binlog_row_image",
-            "performance_schema",
-            "master_info_repository",
             "gtid_mode",
             "gtid_executed",
             "gtid_purged",
@@ -57,9 +53,11 @@ final class Variables {
             "group_replication_view_change_uuid");
 
     /** Looked up once: they change with a restart only. */
-    private static final List<String> DOORS = List.of("admin_address", "admin_port", "extra_port");
+    private static final List<String> AT_CONNECT =
+            List.of("performance_schema", "admin_address", "admin_port", "extra_port");
 
-    private static final String NAMES = Stream.concat(USED.stream(), DOORS.stream())
+    private static final String NAMES = Stream.of(USED, SettingsReader.NAMES, AT_CONNECT)
+            .flatMap(List::stream)
             .collect(Collectors.joining("', '", "SHOW GLOBAL VARIABLES WHERE Variable_name IN ('", "')"));
 
     private Variables() {}
@@ -85,6 +83,7 @@ final class Variables {
                 items.add("@@global." + name + " AS " + name);
             }
         }
+        SettingsReader.selectItem(names).ifPresent(items::add);
         // Kept for each server, and the same for most.
         return ("SELECT " + String.join(", ", items)).intern();
     }

@@ -5,6 +5,7 @@ import io.quorate.model.Observation;
 import io.quorate.model.Place;
 import io.quorate.model.ReplicationLag;
 import io.quorate.model.ScheduledEvents;
+import io.quorate.model.ServerSettings;
 import io.quorate.model.Topology;
 import io.quorate.readmodel.SampleServers;
 import java.util.List;
@@ -72,7 +73,8 @@ public final class SampleFleet implements AutoCloseable {
                 s.usesPseudoGtid(),
                 s.replicationCredentialsAvailable(),
                 s.hindrances(),
-                ScheduledEvents.NONE);
+                ScheduledEvents.NONE,
+                ServerSettings.NONE);
     }
 
     @Override

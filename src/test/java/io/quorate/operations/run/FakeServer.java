@@ -333,7 +333,8 @@ public final class FakeServer {
                 instance.usesPseudoGtid(),
                 instance.replicationCredentialsAvailable(),
                 instance.hindrances(),
-                instance.events());
+                instance.events(),
+                instance.settings());
     }
 
     synchronized boolean isUp() {

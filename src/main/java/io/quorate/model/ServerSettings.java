@@ -1,0 +1,48 @@
+package io.quorate.model;
+
+import java.util.Locale;
+import java.util.Map;
+import java.util.Optional;
+
+/**
+ * Global variables that affect durability and replication. Names are in lower case and use the current MySQL terms on
+ * every version: {@code replica_skip_errors} also stands for {@code slave_skip_errors}.
+ *
+ * @param values current values; a variable that the server lacks is missing
+ * @param persisted values from {@code SET PERSIST}, which apply after the next restart
+ */
+public record ServerSettings(Map<String, String> values, Map<String, String> persisted) {
+
+    public static final ServerSettings NONE = new ServerSettings(Map.of(), Map.of());
+
+    public ServerSettings {
+        values = Map.copyOf(values);
+        persisted = Map.copyOf(persisted);
+    }
+
+    /** The name under which a variable is kept. */
+    public static String currentName(String name) {
+        String lower = name.toLowerCase(Locale.ROOT);
+        return lower.startsWith("gtid_")
+                ? lower
+                : lower.replace("slave", "replica").replace("master", "source");
+    }
+
+    public Optional<String> value(String name) {
+        return Optional.ofNullable(values.get(name));
+    }
+
+    /** False also when the server lacks the variable. */
+    public boolean isOn(String name) {
+        return value(name).filter(ServerSettings::meansOn).isPresent();
+    }
+
+    /** Empty when the variable is not persisted. */
+    public Optional<Boolean> persistedSwitch(String name) {
+        return Optional.ofNullable(persisted.get(name)).map(ServerSettings::meansOn);
+    }
+
+    private static boolean meansOn(String value) {
+        return value.equals("1") || value.equalsIgnoreCase("ON") || value.equalsIgnoreCase("TRUE");
+    }
+}

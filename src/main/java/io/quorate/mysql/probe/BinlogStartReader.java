@@ -1,0 +1,83 @@
+package io.quorate.mysql.probe;
+
+import io.quorate.model.BinlogCoordinates;
+import io.quorate.model.BinlogStart;
+import io.quorate.model.ServerVersion;
+import io.quorate.model.gtid.GtidSet;
+import io.quorate.model.gtid.MariaDbGtidSet;
+import io.quorate.model.gtid.OracleGtidSet;
+import io.quorate.mysql.dialect.Dialect;
+import io.quorate.mysql.sql.Failures;
+import io.quorate.mysql.sql.Row;
+import io.quorate.mysql.sql.Session;
+import java.sql.SQLException;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+
+/** Reads a primary's {@link BinlogStart} once for each connection. Used by one thread at a time. */
+final class BinlogStartReader {
+
+    /** The format description, MariaDB's start of encryption, and the GTID list. */
+    private static final int HEADER_EVENTS = 3;
+
+    /** A missing privilege is reported elsewhere, and would otherwise cost every probe a round trip. */
+    private static final int MAX_ATTEMPTS = 3;
+
+    private Optional<BinlogStart> known = Optional.empty();
+    private int attempts;
+
+    /** The next connection may lead to a restarted server. */
+    void forget() {
+        known = Optional.empty();
+        attempts = 0;
+    }
+
+    /** @param blocked statements that are still running on abandoned connections */
+    Optional<BinlogStart> read(
+            Session session, ServerVersion version, Map<ProbeQuery, List<Row>> answers, List<String> blocked)
+            throws SQLException {
+        if (known.isPresent() || attempts == MAX_ATTEMPTS) {
+            return known;
+        }
+        Row variables = first(answers, ProbeQuery.VARIABLES);
+        String file = first(answers, ProbeQuery.BINLOG_POSITION).textOrEmpty("file");
+        boolean isReadOnlyReplica = variables.isYes("read_only")
+                && !answers.getOrDefault(ProbeQuery.CHANNELS, List.of()).isEmpty();
+        boolean hasGtids =
+                version.isMariaDb() || variables.textOrEmpty("gtid_mode").startsWith("ON");
+        if (file.isEmpty() || isReadOnlyReplica || !hasGtids || !blocked.isEmpty()) {
+            return known;
+        }
+        attempts++;
+        try {
+            known =
+                    session
+                            .ask(Dialect.of(version).events(BinlogCoordinates.binary(file, 0), "", HEADER_EVENTS))
+                            .stream()
+                            .flatMap(event -> previousGtids(event).stream())
+                            .findFirst()
+                            .map(previous -> new BinlogStart(file, previous));
+        } catch (SQLException e) {
+            if (!Failures.leavesLineUsable(e)) {
+                throw e;
+            }
+        }
+        return known;
+    }
+
+    private static Row first(Map<ProbeQuery, List<Row>> answers, ProbeQuery query) {
+        List<Row> rows = answers.getOrDefault(query, List.of());
+        return rows.isEmpty() ? Row.of() : rows.get(0);
+    }
+
+    private static Optional<GtidSet> previousGtids(Row event) {
+        String info = event.textOrEmpty("info");
+        return switch (event.textOrEmpty("event_type")) {
+            case "Previous_gtids" -> OracleGtidSet.tryParse(info).map(GtidSet.class::cast);
+            case "Gtid_list" ->
+                MariaDbGtidSet.tryParse(info.replace("[", "").replace("]", "")).map(GtidSet.class::cast);
+            default -> Optional.empty();
+        };
+    }
+}

@@ -1,0 +1,86 @@
+package io.quorate.mysql.probe;
+
+import io.quorate.model.ServerSettings;
+import io.quorate.mysql.sql.Row;
+import java.util.Collection;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.stream.Collectors;
+
+/**
+ * Reads {@link ServerSettings}. They arrive in one column, because the driver's cost grows with the number of columns, and
+ * are parsed only when they change. Used by one thread at a time.
+ */
+final class SettingsReader {
+
+    static final List<String> NAMES = List.of(
+            "sync_binlog",
+            "innodb_flush_log_at_trx_commit",
+            "relay_log_recovery",
+            "sync_relay_log",
+            "offline_mode",
+            "gtid_strict_mode",
+            "replica_skip_errors",
+            "slave_skip_errors",
+            "replica_exec_mode",
+            "slave_exec_mode");
+
+    /** Only variables of a server's role, so that no secret is read. */
+    static final String PERSISTED = "SELECT variable_name, variable_value FROM performance_schema.persisted_variables"
+            + " WHERE variable_name IN ('read_only', 'super_read_only', 'offline_mode', 'event_scheduler',"
+            + " 'skip_replica_start', 'skip_slave_start') OR variable_name LIKE 'rpl_semi_sync%'";
+
+    private static final String COLUMN = "settings";
+
+    private String lastText = "";
+    private List<Row> lastPersisted = List.of();
+    private ServerSettings last = ServerSettings.NONE;
+
+    /** The select-list item for a server that has these variables; empty if it has none of ours. */
+    static Optional<String> selectItem(Collection<String> available) {
+        String items = NAMES.stream()
+                .filter(available::contains)
+                .filter(name -> !isSuperseded(name, available))
+                .map(name -> "CONCAT('" + ServerSettings.currentName(name) + "=', @@global." + name + ")")
+                .collect(Collectors.joining(", "));
+        return items.isEmpty() ? Optional.empty() : Optional.of("CONCAT_WS(';', " + items + ") AS " + COLUMN);
+    }
+
+    private static boolean isSuperseded(String name, Collection<String> available) {
+        String current = ServerSettings.currentName(name);
+        return !current.equals(name) && available.contains(current);
+    }
+
+    ServerSettings read(Row variables, List<Row> persisted) {
+        String text = variables.textOrEmpty(COLUMN);
+        if (!text.equals(lastText) || !persisted.equals(lastPersisted)) {
+            last = new ServerSettings(values(text), persisted(persisted));
+            lastText = text.intern();
+            lastPersisted = persisted;
+        }
+        return last;
+    }
+
+    private static Map<String, String> values(String text) {
+        Map<String, String> values = new HashMap<>();
+        for (String item : text.split(";")) {
+            int equals = item.indexOf('=');
+            if (equals > 0) {
+                values.put(
+                        item.substring(0, equals).intern(),
+                        item.substring(equals + 1).intern());
+            }
+        }
+        return values;
+    }
+
+    private static Map<String, String> persisted(List<Row> rows) {
+        Map<String, String> values = new HashMap<>();
+        for (Row row : rows) {
+            values.put(ServerSettings.currentName(row.textOrEmpty("variable_name")), row.textOrEmpty("variable_value"));
+        }
+        return values;
+    }
+}

@@ -1,0 +1,50 @@
+package io.quorate.mysql;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.quorate.model.BinlogStart;
+import io.quorate.model.Instance;
+import io.quorate.sandbox.SandboxServer;
+import io.quorate.sandbox.SandboxTopology;
+import io.quorate.sandbox.ServerDistribution;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
+
+class ServerSettingsIT {
+
+    @ParameterizedTest
+    @EnumSource(names = {"MYSQL_5_7", "MYSQL_8_4", "MARIADB_11_4"})
+    void probeReadsSettingsAndTheTransactionsThatSurvivedARestart(ServerDistribution distribution) throws Exception {
+        try (ServerLab lab = new ServerLab()) {
+            lab.require(distribution);
+            try (SandboxTopology topology = lab.sandbox().topology(distribution).start()) {
+                SandboxServer server = topology.primary();
+                server.execute("CREATE DATABASE before_restart");
+                Instance before = probe(server);
+                server.restart();
+                server.execute("CREATE DATABASE after_restart", "SET GLOBAL sync_binlog = 7");
+                if (distribution == ServerDistribution.MYSQL_8_4) {
+                    server.execute("SET PERSIST_ONLY read_only = ON");
+                }
+
+                Instance after = probe(server);
+
+                assertThat(after.settings().values())
+                        .containsEntry("sync_binlog", "7")
+                        .containsEntry("replica_exec_mode", "STRICT")
+                        .containsKeys("replica_skip_errors", "relay_log_recovery");
+                assertThat(after.settings().persistedSwitch("read_only").orElse(false))
+                        .isEqualTo(distribution == ServerDistribution.MYSQL_8_4);
+                assertThat(after.gtid().logStart().map(BinlogStart::previous))
+                        .isEqualTo(before.gtid().executed())
+                        .isNotEqualTo(after.gtid().executed());
+            }
+        }
+    }
+
+    private static Instance probe(SandboxServer server) throws Exception {
+        try (ServerGateway gateway = ServerLab.probing(server.key())) {
+            return gateway.probe();
+        }
+    }
+}
