@@ -48,7 +48,7 @@ record MariaDbDomain(List<MariaDbGtid> heads) {
         return contained ? 0 : Math.max(1, last().sequence() - other.last().sequence());
     }
 
-    private Optional<MariaDbGtid> head(long server) {
+    Optional<MariaDbGtid> head(long server) {
         return heads.stream().filter(gtid -> gtid.server() == server).findFirst();
     }
 }

@@ -145,6 +145,11 @@ public final class MariaDbGtidSet implements GtidSet {
         return Optional.ofNullable(domains.get(domain)).map(MariaDbDomain::last);
     }
 
+    /** The last transaction that a server wrote in a domain; empty if the set names none. */
+    public Optional<MariaDbGtid> lastOf(long domain, long server) {
+        return Optional.ofNullable(domains.get(domain)).flatMap(found -> found.head(server));
+    }
+
     public Set<Long> domainIds() {
         return new TreeSet<>(domains.keySet());
     }

@@ -104,6 +104,14 @@ public final class OracleGtidSet implements GtidSet {
         return combine(other, Intervals::intersect);
     }
 
+    /** The transactions that this set lacks although it has a later one of the same source. */
+    public OracleGtidSet holes() {
+        TreeMap<GtidSource, Intervals> holes = new TreeMap<>();
+        intervals.forEach((source, own) ->
+                holes.put(source, Intervals.of(1, own.last(own.size() - 1)).subtract(own)));
+        return of(holes);
+    }
+
     /** This set without what is numbered under {@code uuid}, with any tag. */
     public OracleGtidSet without(UUID uuid) {
         return filter(u -> !u.equals(uuid));

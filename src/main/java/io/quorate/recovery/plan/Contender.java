@@ -2,6 +2,7 @@ package io.quorate.recovery.plan;
 
 import io.quorate.model.BinlogCoordinates;
 import io.quorate.model.Blockage;
+import io.quorate.model.Downtime;
 import io.quorate.model.Instance;
 import io.quorate.model.InstanceKey;
 import io.quorate.model.Member;
@@ -44,6 +45,11 @@ record Contender(
 
     PromotionRule rule() {
         return member.promotionRule();
+    }
+
+    /** Its own downtime, if that was active at its last probe; planners have no clock. */
+    Optional<Downtime> downtime() {
+        return member.observation().lastChecked().flatMap(member.annotations()::ownDowntimeAt);
     }
 
     /** The same, compared by its place in the log that it reads. */

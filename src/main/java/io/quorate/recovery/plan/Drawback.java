@@ -4,16 +4,20 @@ package io.quorate.recovery.plan;
 public enum Drawback {
     /** Errant GTIDs, a minority version or a minority binlog format: ranks after clean candidates. */
     BLEMISH(1),
+    /** Downtimed by an operator or a recovery: ranks after every free candidate that is in service. */
+    DOWNTIMED(2),
     /** A lock or a waiting applier: ranks after every free candidate. */
-    BLOCKED(2),
+    BLOCKED(4),
+    /** Its catch-up made no progress in this recovery: tried again only if no other candidate keeps as much. */
+    STALLED(8),
     /** Filters that the policy tolerates: ranks after every complete candidate. */
-    FILTERED(4),
+    FILTERED(16),
     /** Promoted only when an operator names the replica. */
-    NEEDS_OPERATOR(8),
+    NEEDS_OPERATOR(32),
     /** The topology account could not complete the promotion. */
-    MISSING_PRIVILEGE(16),
+    MISSING_PRIVILEGE(64),
     /** Never promoted. */
-    FORBIDDEN(32);
+    FORBIDDEN(128);
 
     private final int weight;
 

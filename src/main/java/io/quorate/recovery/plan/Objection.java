@@ -9,6 +9,7 @@ public record Objection(String reason, Drawback drawback, Topic topic) {
         BINARY_LOG,
         DELAY,
         ERRANT_TRANSACTIONS,
+        CHANNELS,
         OTHER
     }
 

@@ -43,9 +43,10 @@ public final class PlannedChoice {
         return reasons(replica, objection -> !objection.isOverridable());
     }
 
-    /** What an operator who names this replica is told, and overrides. */
+    /** What an operator who names this replica is told, and overrides. A takeover describes other channels itself. */
     public List<Objection> discouraging(InstanceKey replica) {
-        return reasons(replica, Objection::isOverridable);
+        return reasons(
+                replica, objection -> objection.isOverridable() && objection.topic() != Objection.Topic.CHANNELS);
     }
 
     private List<Objection> reasons(InstanceKey replica, Predicate<Objection> which) {
@@ -59,7 +60,9 @@ public final class PlannedChoice {
      * at each look while nothing but positions changes, so that what was shown can be done.
      */
     public Optional<InstanceKey> best() {
-        Comparator<Contender> order = Comparator.comparing(Contender::rule)
+        Comparator<Contender> order = Comparator.<Contender, Boolean>comparing(
+                        c -> c.downtime().isPresent())
+                .thenComparing(Contender::rule)
                 .thenComparing(c -> !c.member().place().isSameAs(place))
                 .thenComparing(PlannedChoice::isLate)
                 .thenComparing(FirstChoice.standing(place));

@@ -38,6 +38,10 @@ final class Promotability {
     List<Objection> objections(Contender contender) {
         List<Objection> found = standing(contender);
         addBacklogObjection(contender, found);
+        contender
+                .downtime()
+                .ifPresent(downtime ->
+                        found.add(new Objection("it is downtimed: " + downtime.reason(), Drawback.DOWNTIMED)));
         return found;
     }
 
@@ -98,6 +102,13 @@ final class Promotability {
                         .about(Objection.Topic.PROMOTION_RULE)));
         if (contender.instance().isBinlogServer()) {
             found.add(Objection.firm("it is a binlog server"));
+        }
+        if (contender.instance().channels().stream()
+                        .filter(channel -> channel.source().reattached().isValid())
+                        .count()
+                > 1) {
+            found.add(
+                    Objection.overridable("it has several replication channels").about(Objection.Topic.CHANNELS));
         }
     }
 

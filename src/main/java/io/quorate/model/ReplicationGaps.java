@@ -1,0 +1,223 @@
+package io.quorate.model;
+
+import io.quorate.model.ReplicationGap.Kind;
+import io.quorate.model.gtid.GtidSet;
+import io.quorate.model.gtid.GtidSource;
+import io.quorate.model.gtid.MariaDbGtid;
+import io.quorate.model.gtid.MariaDbGtidSet;
+import io.quorate.model.gtid.OracleGtidSet;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.UUID;
+import java.util.stream.Collectors;
+
+/**
+ * Tells a {@link ReplicationGap} from lag. Servers are probed at different moments, so lacking the newest transactions of a
+ * server upstream is never evidence. Pure.
+ */
+public final class ReplicationGaps {
+
+    private ReplicationGaps() {}
+
+    /** The gap that the latest probes show, or else the one that the replica's tag records. */
+    public static Optional<ReplicationGap> of(Member replica, Topology topology) {
+        return worse(observed(replica, topology), remembered(replica));
+    }
+
+    /** The gap that the latest probes show, also one inherited from a server upstream. */
+    public static Optional<ReplicationGap> observed(Member replica, Topology topology) {
+        if (!replica.isLastCheckValid()) {
+            return Optional.empty();
+        }
+        List<Member> upstream = upstream(replica, topology);
+        Optional<ReplicationGap> gap = belowSource(replica, upstream);
+        for (int i = 0; i < upstream.size() - 1 && gap.isEmpty(); i++) {
+            gap = belowSource(upstream.get(i), upstream(upstream.get(i), topology))
+                    .filter(above -> above.kind() != Kind.PURGED && lacks(replica, above.missing()))
+                    .map(above -> new ReplicationGap(Kind.SKIPPED, above.missing()));
+        }
+        return gap;
+    }
+
+    /**
+     * Compares a MariaDB replica with the transactions of any other server. MySQL's GTID sets need no such check, because
+     * they never claim a skipped transaction.
+     */
+    public static Optional<ReplicationGap> against(Member replica, GtidSet other, Topology topology) {
+        return replica.instance().flatMap(server -> ofMariaDb(server, other, upstream(replica, topology)));
+    }
+
+    /** The transactions of {@code other} that a MariaDB server lacks and would discard because of their server ID. */
+    public static Optional<ReplicationGap> ofOwnServerId(Instance server, GtidSet other) {
+        if (!(other instanceof MariaDbGtidSet theirs)
+                || !(server.gtid().executed().orElse(null) instanceof MariaDbGtidSet own)) {
+            return Optional.empty();
+        }
+        MariaDbGtidSet logged = binlogState(server).orElse(own);
+        List<MariaDbGtid> missing = theirs.heads().stream()
+                .filter(gtid -> gtid.server() == server.serverId())
+                .filter(gtid -> isBehind(logged, gtid)
+                        || own.last(gtid.domain())
+                                .map(position -> position.sequence() < gtid.sequence())
+                                .orElseGet(server::usesMariaDbGtid))
+                .toList();
+        return gap(Kind.OWN_SERVER_ID, MariaDbGtidSet.of(missing));
+    }
+
+    /** {@code gtid_binlog_state}; unlike the position, it does not advance when events are skipped. */
+    static Optional<MariaDbGtidSet> binlogState(Instance server) {
+        return Optional.empty();
+    }
+
+    private static Optional<ReplicationGap> remembered(Member replica) {
+        return ReplicationGap.tagged(replica.annotations())
+                .filter(gap -> replica.instance().filter(gap::isFilledOn).isEmpty());
+    }
+
+    private static Optional<ReplicationGap> worse(Optional<ReplicationGap> seen, Optional<ReplicationGap> tagged) {
+        return seen.filter(gap -> gap.kind() != Kind.PURGED || tagged.isEmpty()).or(() -> tagged);
+    }
+
+    private static boolean lacks(Member server, GtidSet transactions) {
+        return server.instance()
+                .flatMap(instance -> instance.gtid().executed())
+                .filter(executed -> !executed.contains(transactions))
+                .isPresent();
+    }
+
+    /** The source first. In a ring the list ends with the replica itself. */
+    private static List<Member> upstream(Member replica, Topology topology) {
+        List<Member> found = new ArrayList<>();
+        Set<InstanceKey> visited = new HashSet<>();
+        Optional<Member> next = topology.sourceOf(replica.key());
+        while (next.isPresent() && visited.add(next.get().key())) {
+            found.add(next.get());
+            next = topology.sourceOf(next.get().key());
+        }
+        return found;
+    }
+
+    private static boolean isInRing(InstanceKey replica, List<Member> upstream) {
+        return upstream.stream().anyMatch(above -> above.key().equals(replica));
+    }
+
+    private static boolean isProbedAfter(Member replica, Member source) {
+        Observation theirs = source.observation();
+        return replica.observation()
+                .lastSeen()
+                .flatMap(own -> theirs.lastSeen().map(began -> own.isAfter(began.plus(theirs.latency()))))
+                .orElse(false);
+    }
+
+    private static Optional<ReplicationGap> belowSource(Member replica, List<Member> upstream) {
+        Optional<Instance> server = replica.instance().filter(i -> i.group().isEmpty());
+        Optional<GtidSet> offered = upstream.stream()
+                .findFirst()
+                .flatMap(Member::instance)
+                .flatMap(source -> source.gtid().executed());
+        if (server.isEmpty() || offered.isEmpty()) {
+            return Optional.empty();
+        }
+        // During a takeover the older probe shows the new primary as a replica of its own replica.
+        if (isInRing(replica.key(), upstream) && !isProbedAfter(replica, upstream.get(0))) {
+            return Optional.empty();
+        }
+        return offered.get()
+                .fold(
+                        oracle -> ofMySql(server.get(), oracle, upstream),
+                        mariaDb -> ofMariaDb(server.get(), mariaDb, upstream));
+    }
+
+    private static Optional<ReplicationGap> ofMySql(Instance replica, OracleGtidSet offered, List<Member> upstream) {
+        ReplicationChannel channel = replica.channel().orElse(null);
+        if (channel == null
+                || !(replica.gtid().executed().orElse(null) instanceof OracleGtidSet executed)
+                || !(channel.retrievedGtids().orElse(null) instanceof OracleGtidSet retrieved)
+                || !replica.gtid().mode().equals("ON")
+                || executed.contains(offered)) {
+            return Optional.empty();
+        }
+        Member source = upstream.get(0);
+        OracleGtidSet received = executed.union(retrieved);
+        OracleGtidSet lacking = offered.subtract(received);
+        GtidSet purged = source.instance().flatMap(i -> i.gtid().purged()).orElse(OracleGtidSet.empty());
+        if (hasReadToEnd(channel, source)) {
+            // A replica that is positioned by file may have been provisioned without the GTIDs of its backup.
+            OracleGtidSet expected = channel.usesGtid() ? lacking : lacking.subtract(purged);
+            Optional<ReplicationGap> skipped =
+                    gap(Kind.SKIPPED, expected.without(uuids(upstream)).union(expected.intersect(received.holes())));
+            if (skipped.isPresent()) {
+                return skipped;
+            }
+        }
+        // A connected replica may have received, since its probe, what the source has purged by now.
+        boolean isDisconnected = channel.usesGtid() && channel.ioThread() == ThreadState.STOPPED;
+        return isDisconnected ? gap(Kind.PURGED, purged.subtract(received)) : Optional.empty();
+    }
+
+    /** The coordinates of a disconnected replica may belong to a binary log that the live source has reset since. */
+    private static boolean hasReadToEnd(ReplicationChannel channel, Member source) {
+        Instance server = source.instance().orElseThrow();
+        BinlogCoordinates end = server.binaryLog().coordinates();
+        BinlogCoordinates read = channel.readCoordinates();
+        return (channel.ioThread().isRunning() || !source.isLastCheckValid())
+                && channel.sourceUuid().equalsIgnoreCase(server.serverUuid())
+                && !end.isEmpty()
+                && !read.isEmpty()
+                && read.compareTo(end) >= 0;
+    }
+
+    private static Set<UUID> uuids(List<Member> servers) {
+        return servers.stream()
+                .flatMap(server -> server.instance().stream())
+                .flatMap(server -> GtidSource.parseUuid(server.serverUuid()).stream())
+                .collect(Collectors.toSet());
+    }
+
+    private static Optional<ReplicationGap> ofMariaDb(Instance replica, GtidSet other, List<Member> upstream) {
+        // A writable member of a ring may have written more since its probe.
+        if (isInRing(replica.key(), upstream) && !replica.isReadOnly()) {
+            return Optional.empty();
+        }
+        return ofOwnServerId(replica, other).or(() -> passedOver(replica, other, upstream));
+    }
+
+    /** The replica's binary log stops short of a former primary's last transaction, and has a later one of the cluster. */
+    private static Optional<ReplicationGap> passedOver(Instance replica, GtidSet other, List<Member> upstream) {
+        if (!(other instanceof MariaDbGtidSet theirs)
+                || !(replica.gtid().executed().orElse(null) instanceof MariaDbGtidSet own)
+                || !replica.binaryLog().canFeedReplicas()
+                || !replica.binaryLog().filter().isEmpty()
+                || replica.channel().filter(ReplicationChannel::isFiltered).isPresent()) {
+            return Optional.empty();
+        }
+        MariaDbGtidSet logged = binlogState(replica).orElse(own);
+        List<MariaDbGtid> missing = theirs.heads().stream()
+                .filter(gtid -> isBehind(logged, gtid))
+                .filter(gtid -> upstream.stream()
+                        .flatMap(above -> above.instance().stream())
+                        .noneMatch(above -> above.serverId() == gtid.server() && !above.isReadOnly()))
+                .filter(gtid -> logged.heads().stream()
+                        .anyMatch(later -> later.domain() == gtid.domain()
+                                && later.sequence() > gtid.sequence()
+                                && theirs.lastOf(later.domain(), later.server())
+                                        .filter(known -> known.sequence() > gtid.sequence())
+                                        .isPresent()))
+                .toList();
+        return gap(Kind.SKIPPED, MariaDbGtidSet.of(missing));
+    }
+
+    /** A state that does not name the writer proves nothing: it is empty after a restore. */
+    private static boolean isBehind(MariaDbGtidSet logged, MariaDbGtid gtid) {
+        return logged.lastOf(gtid.domain(), gtid.server())
+                .filter(last -> last.sequence() < gtid.sequence())
+                .isPresent();
+    }
+
+    private static Optional<ReplicationGap> gap(Kind kind, GtidSet missing) {
+        return missing.isEmpty() ? Optional.empty() : Optional.of(new ReplicationGap(kind, missing));
+    }
+}
