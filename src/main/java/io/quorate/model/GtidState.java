@@ -12,19 +12,21 @@ import java.util.Optional;
  * @param purged {@code gtid_purged}; empty on MariaDB
  * @param errant what this server has and its source has not, computed when both were probed; empty set when none
  * @param logStart read only on servers that accept writes or have no source
+ * @param binlogState MariaDB's {@code gtid_binlog_state} alone: skipped events advance the position, but not this
  */
 public record GtidState(
         String mode,
         Optional<GtidSet> executed,
         Optional<GtidSet> purged,
         Optional<GtidSet> errant,
-        Optional<BinlogStart> logStart) {
+        Optional<BinlogStart> logStart,
+        Optional<GtidSet> binlogState) {
 
     public static final GtidState NONE = new GtidState("", Optional.empty(), Optional.empty(), Optional.empty());
 
-    /** Without the start of the binary log. */
+    /** Without details of the binary log. */
     public GtidState(String mode, Optional<GtidSet> executed, Optional<GtidSet> purged, Optional<GtidSet> errant) {
-        this(mode, executed, purged, errant, Optional.empty());
+        this(mode, executed, purged, errant, Optional.empty(), Optional.empty());
     }
 
     /** Whether the server can position replicas by Oracle GTIDs. */
@@ -37,10 +39,10 @@ public record GtidState(
     }
 
     public GtidState withErrant(GtidSet set) {
-        return new GtidState(mode, executed, purged, Optional.of(set), logStart);
+        return new GtidState(mode, executed, purged, Optional.of(set), logStart, binlogState);
     }
 
     public GtidState withLogStart(Optional<BinlogStart> start) {
-        return start.equals(logStart) ? this : new GtidState(mode, executed, purged, errant, start);
+        return start.equals(logStart) ? this : new GtidState(mode, executed, purged, errant, start, binlogState);
     }
 }

@@ -96,6 +96,8 @@ final class ServerSketch {
     boolean usesGtid = true;
     Optional<String> gtidMode = Optional.empty();
     String gtid = "";
+    Optional<String> binlogState = Optional.empty();
+    Optional<String> logStart = Optional.empty();
     Optional<String> purged = Optional.empty();
     Optional<String> retrieved = Optional.empty();
     Optional<String> errant = Optional.empty();
@@ -188,7 +190,10 @@ final class ServerSketch {
                         rowImage,
                         logs ? coordinates(binlog) : BinlogCoordinates.NONE,
                         binlogFilter),
-                gtidState(all),
+                gtidState(all)
+                        .withLogStart(logStart.map(set -> new BinlogStart(
+                                coordinates(binlog).file(),
+                                flavor == ServerFlavor.MARIADB ? MariaDbGtidSet.parse(set) : oracle(set, all)))),
                 channels,
                 lag.orElse(replicates ? ReplicationLag.ofSeconds(delay.toSeconds()) : ReplicationLag.UNKNOWN),
                 semiSync(),
@@ -279,7 +284,9 @@ final class ServerSketch {
                     "",
                     usesGtid ? Optional.of(MariaDbGtidSet.parse(gtid())) : Optional.empty(),
                     Optional.empty(),
-                    errant.map(MariaDbGtidSet::parse));
+                    errant.map(MariaDbGtidSet::parse),
+                    Optional.empty(),
+                    binlogState.map(MariaDbGtidSet::parse));
         }
         String mode = gtidMode.orElse(usesGtid ? "ON" : "OFF");
         if (mode.equals("OFF")) {

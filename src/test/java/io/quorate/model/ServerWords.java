@@ -128,6 +128,8 @@ final class ServerWords {
         flag("filtered", s -> s.filtered = true);
         value("binlog-filter", (s, v) -> s.binlogFilter = v);
         value("lacks", (s, v) -> s.missingPrivileges = List.of(v));
+        value("binlog-state", (s, v) -> s.binlogState = Optional.of(v));
+        value("started-with", (s, v) -> s.logStart = Optional.of(v));
         value("tag", (s, v) -> s.tags.put(v, "drawn"));
         value("set", (s, v) -> s.settings.put(v.split(":", 2)[0], v.split(":", 2)[1]));
         value("persisted", (s, v) -> s.persisted.put(v.split(":", 2)[0], v.split(":", 2)[1]));

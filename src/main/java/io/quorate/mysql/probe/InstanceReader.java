@@ -145,7 +145,13 @@ public final class InstanceReader {
                     variables.text("gtid_purged").flatMap(text -> gtids.parse("purged", text)),
                     Optional.empty());
         }
-        return new GtidState("", mariaDbExecuted(variables), Optional.empty(), Optional.empty());
+        return new GtidState(
+                "",
+                mariaDbExecuted(variables),
+                Optional.empty(),
+                Optional.empty(),
+                Optional.empty(),
+                variables.text("gtid_binlog_state").flatMap(text -> gtids.parseMariaDb("state", text)));
     }
 
     /** The position together with the log's state: the state alone tells who wrote what after a split. */
