@@ -3,6 +3,7 @@ package io.quorate.concurrent;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.quorate.TestSeed;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
@@ -216,7 +217,7 @@ class FrugalPoolTest {
 
     @Test
     void everyTaskRunsOnceHoweverItCame() {
-        long seed = System.nanoTime();
+        long seed = TestSeed.get();
         Random random = new Random(seed);
         int outside = 20_000;
         AtomicInteger ran = new AtomicInteger();

@@ -2,6 +2,7 @@ package io.quorate.config;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.quorate.TestSeed;
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.core.json.JsonReadFeature;
 import com.fasterxml.jackson.databind.DeserializationFeature;
@@ -62,8 +63,7 @@ class MutationTest {
 
     @Test
     void wrongTypesNeverThrowAndAlwaysNameTheKey() throws JsonProcessingException {
-        long seed = Long.getLong("quorate.seed", System.nanoTime());
-        System.out.println("MutationTest: -Dquorate.seed=" + seed);
+        long seed = TestSeed.get();
         SplittableRandom random = new SplittableRandom(seed);
         ObjectNode sample = (ObjectNode) JSON.readTree(FullSample.text());
         List<String> names = new ArrayList<>();
@@ -92,8 +92,7 @@ class MutationTest {
 
     @Test
     void cutAndGarbledFilesNeverThrow() {
-        long seed = Long.getLong("quorate.seed", System.nanoTime());
-        System.out.println("MutationTest: -Dquorate.seed=" + seed);
+        long seed = TestSeed.get();
         SplittableRandom random = new SplittableRandom(seed);
         String sample = FullSample.text();
         for (int round = 0; round < ROUNDS; round++) {

@@ -2,6 +2,7 @@ package io.quorate.hooks;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.quorate.TestSeed;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -77,7 +78,7 @@ class HostileValuesTest {
 
     @Test
     void areNeverRunHoweverTangledTheQuotesAre() throws IOException {
-        long seed = Long.getLong("quorate.test.seed", new Random().nextLong());
+        long seed = TestSeed.get();
         Random random = new Random(seed);
         List<String> fragments = List.of(
                 "'",

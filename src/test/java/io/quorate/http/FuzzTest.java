@@ -2,6 +2,7 @@ package io.quorate.http;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.quorate.TestSeed;
 import io.quorate.http.server.HttpServer;
 import java.io.IOException;
 import java.net.InetSocketAddress;
@@ -19,7 +20,7 @@ import org.junit.jupiter.api.Timeout;
 
 /**
  * Twelve thousand hostile requests to a server that listens: each is answered in time, with a status that is documented,
- * without a stack trace, and they leave nothing behind. {@code -Dquorate.fuzz.seed} repeats a run.
+ * without a stack trace, and they leave nothing behind.
  */
 class FuzzTest {
 
@@ -29,7 +30,7 @@ class FuzzTest {
     private static final Set<Integer> DOCUMENTED =
             Set.of(200, 302, 304, 400, 401, 404, 405, 408, 411, 413, 414, 415, 416, 417, 422, 431, 500, 501, 503, 505);
 
-    private final long seed = Long.getLong("quorate.fuzz.seed", System.nanoTime());
+    private final long seed = TestSeed.get();
     private final Map<Integer, Integer> statuses = new TreeMap<>();
 
     @SuppressWarnings("NullAway.Init") // set before each test
@@ -53,7 +54,6 @@ class FuzzTest {
     @Test
     @Timeout(600)
     void everythingIsAnsweredAndNothingStays() throws IOException {
-        System.out.println("FuzzTest seed " + seed);
         HostileTraffic traffic = new HostileTraffic(new Random(seed));
         send(traffic, 0, WARM_UP);
         long before = usedAfterCollection();

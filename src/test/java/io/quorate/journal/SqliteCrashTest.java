@@ -2,6 +2,7 @@ package io.quorate.journal;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.quorate.TestSeed;
 import akka.actor.ActorSystem;
 import akka.testkit.javadsl.TestKit;
 import java.io.BufferedReader;
@@ -30,7 +31,7 @@ class SqliteCrashTest {
 
     @Test
     void everyAcknowledgedEventIsThereAfterEachOfThreeKills() throws Exception {
-        long seed = System.nanoTime();
+        long seed = TestSeed.get();
         Random random = new Random(seed);
         Path file = folder.resolve("crash.db");
         for (int round = 1; round <= 3; round++) {

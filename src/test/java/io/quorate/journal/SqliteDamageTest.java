@@ -2,6 +2,7 @@ package io.quorate.journal;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.quorate.TestSeed;
 import akka.actor.ActorSystem;
 import akka.testkit.javadsl.TestKit;
 import ch.qos.logback.classic.Logger;
@@ -124,7 +125,7 @@ class SqliteDamageTest {
     void noFlippedByteIsEverPassedOn() throws IOException {
         writeEvents();
         byte[] whole = Files.readAllBytes(file);
-        long seed = System.nanoTime();
+        long seed = TestSeed.get();
         Random random = new Random(seed);
         int reported = 0;
         for (int round = 0; round < 40; round++) {

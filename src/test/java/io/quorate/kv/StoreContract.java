@@ -2,6 +2,7 @@ package io.quorate.kv;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.quorate.TestSeed;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
@@ -152,8 +153,7 @@ abstract class StoreContract {
 
     @Test
     void howeverWritersOverlapTheNewestIsThereAtTheEnd() throws Exception {
-        long seed = Long.getLong("quorate.seed", System.nanoTime());
-        System.out.println(getClass().getSimpleName() + ": -Dquorate.seed=" + seed);
+        long seed = TestSeed.get();
         Random random = new Random(seed);
         ExecutorService threads = Executors.newFixedThreadPool(WRITERS);
         List<KeyValueStore> stores = new ArrayList<>();

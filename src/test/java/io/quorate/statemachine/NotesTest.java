@@ -2,6 +2,7 @@ package io.quorate.statemachine;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.quorate.TestSeed;
 import io.quorate.model.Downtime;
 import io.quorate.model.InstanceKey;
 import java.time.Instant;
@@ -47,7 +48,7 @@ class NotesTest {
 
     @Test
     void findsAllServersThatWereChangedInManySteps() {
-        long seed = new Random().nextLong();
+        long seed = TestSeed.get();
         Random random = new Random(seed);
         Notes notes = Notes.EMPTY;
         for (int round = 0; round < 200; round++) {

@@ -2,6 +2,7 @@ package io.quorate.supervision;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.quorate.TestSeed;
 import io.quorate.model.InstanceKey;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -76,7 +77,7 @@ class ClusterMapTest {
     /** However servers are moved about, all of a cluster share the name of one that is among them. */
     @Test
     void everyServerIsInTheClusterOfItsSourceAfterAnyMoves() {
-        long seed = System.nanoTime();
+        long seed = TestSeed.get();
         Random random = new Random(seed);
         List<InstanceKey> keys = new ArrayList<>();
         for (char c = 'a'; c <= 'j'; c++) {

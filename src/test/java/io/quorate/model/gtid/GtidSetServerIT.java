@@ -2,6 +2,7 @@ package io.quorate.model.gtid;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.quorate.TestSeed;
 import io.quorate.sandbox.Sandbox;
 import io.quorate.sandbox.SandboxServer;
 import io.quorate.sandbox.ServerDistribution;
@@ -30,7 +31,7 @@ class GtidSetServerIT {
     private static final int CASES_PER_ROUND = 200;
     private static final String ANY_UUID = "230ea8ea-81e3-11e4-972a-e25ec4bd140a";
 
-    private final long seed = Long.getLong("quorate.test.seed", new Random().nextLong());
+    private final long seed = TestSeed.get();
 
     @SuppressWarnings("NullAway.Init") // set before the first test
     private Sandbox sandbox;

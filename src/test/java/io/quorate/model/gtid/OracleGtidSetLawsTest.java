@@ -2,6 +2,7 @@ package io.quorate.model.gtid;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.quorate.TestSeed;
 import java.util.Random;
 import java.util.Set;
 import java.util.TreeSet;
@@ -13,7 +14,7 @@ class OracleGtidSetLawsTest {
 
     private static final int CASES = 4000;
 
-    private final long seed = Long.getLong("quorate.test.seed", new Random().nextLong());
+    private final long seed = TestSeed.get();
     private final RandomGtids random = new RandomGtids(new Random(seed), true);
 
     @Test

@@ -2,6 +2,7 @@ package io.quorate.recovery.run;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.quorate.TestSeed;
 import akka.actor.testkit.typed.javadsl.ActorTestKit;
 import io.quorate.model.Instance;
 import io.quorate.model.InstanceKey;
@@ -41,8 +42,7 @@ class RecoverySimulationTest {
     }
 
     static List<Long> seeds() {
-        long first = new Random().nextInt(1_000_000);
-        return new Random(first).longs(RUNS, 0, 1_000_000_000L).boxed().toList();
+        return new Random(TestSeed.get()).longs(RUNS, 0, 1_000_000_000L).boxed().toList();
     }
 
     @ParameterizedTest(name = "seed {0}")

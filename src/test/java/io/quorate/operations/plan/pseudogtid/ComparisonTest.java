@@ -2,6 +2,7 @@ package io.quorate.operations.plan.pseudogtid;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.quorate.TestSeed;
 import io.quorate.model.BinlogCoordinates;
 import io.quorate.operations.plan.pseudogtid.Comparison.State;
 import java.util.ArrayList;
@@ -129,7 +130,7 @@ class ComparisonTest {
 
     @Test
     void theSameStatementManyTimesIsCountedExactly() {
-        long seed = System.nanoTime();
+        long seed = TestSeed.get();
         Random random = new Random(seed);
         for (int i = 0; i < 50; i++) {
             int executed = random.nextInt(40);

@@ -2,6 +2,7 @@ package io.quorate.raft.actor.storage;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.quorate.TestSeed;
 import io.quorate.raft.core.log.Bytes;
 import io.quorate.raft.core.log.DurableState;
 import io.quorate.raft.core.log.Entry;
@@ -95,7 +96,7 @@ class TrimmedJournalTest {
 
     @Test
     void anySequenceOfWrites() {
-        long seed = Long.getLong("quorate.journal.seed", System.nanoTime());
+        long seed = TestSeed.get();
         for (int number = 0; number < JOURNALS; number++) {
             Random random = new Random(seed + number);
             journal.clear();
@@ -112,7 +113,7 @@ class TrimmedJournalTest {
                 }
                 startAgain();
             } catch (RuntimeException | AssertionError e) {
-                throw new AssertionError("journal of quorate.journal.seed " + (seed + number) + ": " + journal, e);
+                throw new AssertionError("journal of seed " + (seed + number) + ": " + journal, e);
             }
         }
     }

@@ -3,6 +3,7 @@ package io.quorate.raft.core.session;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.quorate.TestSeed;
 import io.quorate.raft.core.log.Bytes;
 import io.quorate.raft.core.log.RequestId;
 import java.nio.charset.StandardCharsets;
@@ -55,7 +56,7 @@ class SessionsTest {
 
     @Test
     void behavesAsABoundedMapOverManyRandomRequests() {
-        long seed = System.nanoTime();
+        long seed = TestSeed.get();
         Random random = new Random(seed);
         Sessions sessions = Sessions.limited(500, Duration.ofDays(1));
         Map<String, Bytes> model = new LinkedHashMap<>();

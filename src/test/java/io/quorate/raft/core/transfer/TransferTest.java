@@ -2,6 +2,7 @@ package io.quorate.raft.core.transfer;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.quorate.TestSeed;
 import io.quorate.raft.core.log.Bytes;
 import io.quorate.raft.core.log.SnapshotMeta;
 import io.quorate.raft.core.membership.Configuration;
@@ -75,7 +76,7 @@ class TransferTest {
     @Test
     void arrivesThroughLossRepetitionAndDisorder() {
         for (int size : new int[] {0, 1, 10, 16, 1000, 4097}) {
-            long seed = System.nanoTime();
+            long seed = TestSeed.get() + size;
             Random random = new Random(seed);
             Bytes whole = random(size, seed);
             ChunkSender sender = new ChunkSender(meta(7), whole, 16, RESEND);
