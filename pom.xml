@@ -66,6 +66,8 @@
     <!-- Server versions for tests annotated with @EachVersion. -->
     <quorate.versions>MYSQL_8_0</quorate.versions>
     <quorate.fullMatrix>false</quorate.fullMatrix>
+    <!-- The seed of generated test input: empty for the fixed seed, a number, or "random". -->
+    <quorate.seed/>
     <classes.folder>classes</classes.folder>
     <lint>all,-processing,-serial,-options,-classfile,-try</lint>
   </properties>
@@ -531,6 +533,9 @@
           <skipTests>${test.skipUnit}</skipTests>
           <forkCount>${test.forks}</forkCount>
           <trimStackTrace>false</trimStackTrace>
+          <systemPropertyVariables>
+            <quorate.seed>${quorate.seed}</quorate.seed>
+          </systemPropertyVariables>
         </configuration>
       </plugin>
       <plugin>
@@ -545,6 +550,7 @@
           <systemPropertyVariables>
             <quorate.versions>${quorate.versions}</quorate.versions>
             <quorate.fullMatrix>${quorate.fullMatrix}</quorate.fullMatrix>
+            <quorate.seed>${quorate.seed}</quorate.seed>
             <quorate.mavenRepository>${settings.localRepository}</quorate.mavenRepository>
           </systemPropertyVariables>
         </configuration>
@@ -574,6 +580,8 @@
               <goal>integration-test</goal>
             </goals>
             <configuration>
+              <!-- .ci/maven.sh repeats a failed test in the execution that its report's folder names. -->
+              <reportsDirectory>${project.build.directory}/failsafe-reports/groups</reportsDirectory>
               <includes>
                 <include>**/cluster/*IT.java</include>
                 <include>**/story/*IT.java</include>
@@ -829,6 +837,7 @@
         <test.tags>any() | none()</test.tags>
         <quorate.versions>MYSQL_8_0,MYSQL_8_4,MYSQL_9,MARIADB_11_4</quorate.versions>
         <quorate.fullMatrix>true</quorate.fullMatrix>
+        <quorate.seed>random</quorate.seed>
       </properties>
     </profile>
     <profile>

@@ -2,9 +2,9 @@ package io.quorate.journal;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.quorate.TestSeed;
 import akka.actor.ActorSystem;
 import akka.testkit.javadsl.TestKit;
+import io.quorate.TestSeed;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;

@@ -2,12 +2,12 @@ package io.quorate.journal;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.quorate.TestSeed;
 import akka.actor.ActorSystem;
 import akka.testkit.javadsl.TestKit;
 import ch.qos.logback.classic.Logger;
 import ch.qos.logback.classic.spi.ILoggingEvent;
 import ch.qos.logback.core.read.ListAppender;
+import io.quorate.TestSeed;
 import io.quorate.journal.sqlite.SqliteFile;
 import io.quorate.journal.sqlite.SqliteStore;
 import io.quorate.journal.store.EventRow;

@@ -2,8 +2,8 @@ package io.quorate.recovery.run;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.quorate.TestSeed;
 import akka.actor.testkit.typed.javadsl.ActorTestKit;
+import io.quorate.TestSeed;
 import io.quorate.model.Instance;
 import io.quorate.model.InstanceKey;
 import io.quorate.model.Member;

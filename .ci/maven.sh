@@ -1,0 +1,133 @@
+# shellcheck shell=bash
+# Runs Maven in the current directory, and repeats failed integration tests. Tested by .ci/test-maven.
+# The caller sets $logs to an empty directory, calls `verify` once per Maven run, and ends with `summarize_tests`.
+
+: "${logs:?}"
+readonly attempts=3
+readonly max_passed_when_repeated=3
+# With more failures than this in one Maven run, repeating them would only delay the result.
+readonly max_repetitions=10
+readonly reports=target/failsafe-reports
+touch "$logs/passed-when-repeated" "$logs/failed" "$logs/durations"
+
+# Retries after a failed download. Maven has its own retries, under two option names, but gives up at once on some errors.
+maven() {
+    local attempt
+    for attempt in $(seq "$attempts"); do
+        if mvn --batch-mode --no-transfer-progress \
+            -Dmaven.wagon.http.retryHandler.count=5 -Daether.connector.http.retryHandler.count=5 "$@" |
+            tee "$logs/maven"; then
+            return 0
+        fi
+        grep -qE '^\[ERROR\] (Failed to execute goal|Plugin|.*Non-resolvable).*Could not ((transfer|find) artifact|resolve dep)' \
+            "$logs/maven" || return 1
+        # A test's own message may quote a failed download.
+        ! grep -qE '^\[(INFO|WARNING|ERROR)\] Tests run:.*(Failures|Errors): [1-9]' "$logs/maven" || return 1
+        echo "a download failed (attempt $attempt of $attempts)"
+    done
+    return 1
+}
+
+# Prints tab-separated lines for the XML reports below a directory:
+#   passed|failed|skipped, execution, class, test name
+#   duration, seconds, class
+read_reports() {
+    [[ -d $1 ]] || return 0
+    # shellcheck disable=SC2016 # The dollar signs belong to awk.
+    find "$1" -name 'TEST-*.xml' -exec awk -v OFS='\t' '
+        function attribute(name) {
+            if (!match($0, " " name "=\"[^\"]*\"")) return ""
+            return substr($0, RSTART + length(name) + 3, RLENGTH - length(name) - 4)
+        }
+        function flush() {
+            if (result != "") print result, execution, class, test
+            result = ""
+        }
+        FNR == 1 { flush(); quoted = 0; execution = FILENAME ~ /\/groups\/[^\/]*$/ ? "groups" : "default" }
+        !quoted && /<testsuite / { seconds = attribute("time"); gsub(/,/, "", seconds); print "duration", seconds, attribute("name") }
+        !quoted && /^ *<testcase / { flush(); result = "passed"; class = attribute("classname"); test = attribute("name") }
+        !quoted && /^ *<(failure|error)[ >\/]/ { result = "failed" }
+        !quoted && /^ *<skipped/ && result == "passed" { result = "skipped" }
+        # The output of a test is in CDATA sections, and may look like a report.
+        {
+            for (rest = $0; (at = index(rest, quoted ? "]]>" : "<![CDATA[")) > 0; quoted = !quoted) rest = substr(rest, at + 3)
+        }
+        END { flush() }' {} +
+}
+
+# Whether the given number of failed tests is the only reason why Maven failed.
+only_integration_tests_failed() {
+    local summary=$reports/failsafe-summary.xml counted
+    grep -qE '^\[ERROR\] Failed to execute goal [^ ]*:maven-failsafe-plugin:[^ ]*:verify ' "$logs/maven" || return 1
+    # A crashed JVM leaves a message in the summary.
+    grep -q 'timeout="false"' "$summary" && ! grep -qE '<failureMessage[^>]*>[^<]' "$summary" || return 1
+    counted=$(awk -F '[<>]' '$2 == "errors" || $2 == "failures" { sum += $3 } END { print sum + 0 }' "$summary")
+    (($1 > 0 && $1 == counted))
+}
+
+# Runs one test method alone. Succeeds if each of its invocations that had failed has now run and passed.
+repeat() {
+    local execution=$1 class=$2 method=$3 status=0
+    shift 3
+    local kept=target/repeated-reports/$class.$method
+    mv "$reports" "$reports.first"
+    maven "$@" "-Dit.test=$class#$method" "failsafe:integration-test@$execution" failsafe:verify </dev/null || status=1
+    rm -rf "$kept"
+    mkdir -p "$reports" target/repeated-reports
+    mv "$reports" "$kept"
+    mv "$reports.first" "$reports"
+    read_reports "$kept" | awk -F '\t' '$1 == "passed" { print $3 "#" $4 }' >"$logs/passed"
+    awk -F '\t' -v class="$class" -v method="$method" '$2 == class && $3 == method { print $2 "#" $4 }' \
+        "$logs/failures" >"$logs/expected"
+    ((status == 0)) && [[ -s $logs/expected ]] && ! grep -qvxFf "$logs/passed" "$logs/expected"
+}
+
+# `mvn verify` with the given options. Fails at once for anything but failed integration tests. Those are repeated, and
+# left to summarize_tests to judge, so that the next Maven run still takes place.
+verify() {
+    local status=0 execution class method
+    rm -rf "$reports" target/surefire-reports
+    maven verify "$@" || status=1
+    { read_reports target/surefire-reports && read_reports "$reports"; } | awk -F '\t' '$1 == "duration"' >>"$logs/durations"
+    read_reports "$reports" |
+        awk -F '\t' -v OFS='\t' '$1 == "failed" { method = $4; sub(/[([{].*/, "", method); print $2, $3, method == "" ? "-" : method, $4 }' \
+            >"$logs/failures"
+    [[ $status -ne 0 || -s $logs/failures ]] || return 0
+    if ! only_integration_tests_failed "$(wc -l <"$logs/failures")"; then
+        awk -F '\t' '{ print $2 "#" $3 " (not repeated: the build failed for another reason too)" }' "$logs/failures" >>"$logs/failed"
+        return 1
+    fi
+    cut -f 1-3 "$logs/failures" | sort -u >"$logs/methods"
+    while IFS=$'\t' read -r execution class method; do
+        if [[ ! $method =~ ^[[:alpha:]_][[:alnum:]_]*$ || $method =~ ^(initialization|execution)Error$ ]]; then
+            echo "$class (not repeated: failed outside a test method)" >>"$logs/failed"
+        elif (($(wc -l <"$logs/methods") > max_repetitions)); then
+            echo "$class#$method (not repeated: more than $max_repetitions tests failed)" >>"$logs/failed"
+        else
+            printf '\n--- Repeating %s#%s\n' "$class" "$method"
+            if repeat "$execution" "$class" "$method" "$@"; then
+                echo "$class#$method" >>"$logs/passed-when-repeated"
+            else
+                echo "$class#$method (did not pass when repeated)" >>"$logs/failed"
+            fi
+        fi
+    done <"$logs/methods"
+}
+
+# Lists the slowest classes and the repeated tests of all Maven runs. Fails if the integration tests did.
+summarize_tests() {
+    local status=0 count
+    echo "Slowest test classes:"
+    awk -F '\t' '{ sum[$3] += $2 } END { for (class in sum) printf "%7.1f s  %s\n", sum[class], class }' "$logs/durations" |
+        sort -rn | sed -n 1,20p
+    count=$(wc -l <"$logs/passed-when-repeated")
+    echo "Tests that passed only when repeated: $count (at most $max_passed_when_repeated are allowed)"
+    sed 's/^/  /' "$logs/passed-when-repeated"
+    ((count <= max_passed_when_repeated)) || status=1
+    if [[ -s $logs/failed ]]; then
+        echo "Failed integration tests:"
+        sed 's/^/  /' "$logs/failed"
+        status=1
+    fi
+    return "$status"
+}
