@@ -1,7 +1,10 @@
 package io.quorate.model;
 
+import java.util.Collections;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import java.util.TreeMap;
 
 /**
  * What keeps a server that answers from doing its work, as it says itself.
@@ -11,19 +14,27 @@ import java.util.Optional;
  *     the disk; empty when they wait for neither, or have nothing to apply
  * @param heldLock a lock that a session holds on a replica; probes see it only in MySQL's performance schema
  * @param missingPrivileges what the topology account lacks on the server, see {@link Privileges}
+ * @param unanswered the error of each statement that the probe got no answer to; a configured query is named by its key
+ * @param lacksStoredAccount whether a channel has no stored account and {@code ReplicationCredentialsQuery} is not set
  */
 public record Hindrances(
-        boolean refusesClients, String appliersWaitFor, Optional<Blockage> heldLock, List<String> missingPrivileges) {
+        boolean refusesClients,
+        String appliersWaitFor,
+        Optional<Blockage> heldLock,
+        List<String> missingPrivileges,
+        Map<String, String> unanswered,
+        boolean lacksStoredAccount) {
 
     public static final Hindrances NONE = new Hindrances(false, "");
 
     public Hindrances {
         missingPrivileges = List.copyOf(missingPrivileges);
+        unanswered = unanswered.isEmpty() ? Map.of() : Collections.unmodifiableMap(new TreeMap<>(unanswered));
     }
 
     /** With all privileges. */
     public Hindrances(boolean refusesClients, String appliersWaitFor, Optional<Blockage> heldLock) {
-        this(refusesClients, appliersWaitFor, heldLock, List.of());
+        this(refusesClients, appliersWaitFor, heldLock, List.of(), Map.of(), false);
     }
 
     /** Without a held lock. */
@@ -37,6 +48,10 @@ public record Hindrances(
     }
 
     public Hindrances withMissingPrivileges(List<String> missing) {
-        return new Hindrances(refusesClients, appliersWaitFor, heldLock, missing);
+        return new Hindrances(refusesClients, appliersWaitFor, heldLock, missing, unanswered, lacksStoredAccount);
+    }
+
+    public Hindrances withUnanswered(Map<String, String> errors) {
+        return new Hindrances(refusesClients, appliersWaitFor, heldLock, missingPrivileges, errors, lacksStoredAccount);
     }
 }

@@ -169,6 +169,35 @@ public record Instance(
                 settings);
     }
 
+    /** The same server with the lag, location and promotion rule of a later probe. */
+    public Instance withAnswersOf(Instance later) {
+        return new Instance(
+                key,
+                alias,
+                serverId,
+                serverUuid,
+                version,
+                uptime,
+                isReadOnly,
+                isSuperReadOnly,
+                binaryLog,
+                gtid,
+                channels,
+                later.lag,
+                semiSync,
+                group,
+                replicas,
+                later.place,
+                later.promotionRule,
+                clusterAlias,
+                clusterDomain,
+                usesPseudoGtid,
+                replicationCredentialsAvailable,
+                hindrances.withUnanswered(later.hindrances.unanswered()),
+                events,
+                settings);
+    }
+
     /** The same server, for whose cluster markers are written or not. */
     public Instance withPseudoGtid(boolean isUsed) {
         return new Instance(

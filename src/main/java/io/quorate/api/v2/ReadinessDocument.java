@@ -4,6 +4,7 @@ import io.quorate.analysis.StallPolicy;
 import io.quorate.operations.plan.Preview;
 import io.quorate.recovery.plan.gate.Check;
 import io.quorate.recovery.plan.gate.Gate;
+import io.quorate.recovery.plan.outlook.Defect;
 import io.quorate.recovery.plan.outlook.IdleEntry;
 import io.quorate.recovery.plan.outlook.MaxLoss;
 import io.quorate.recovery.plan.outlook.Outlook;
@@ -69,7 +70,8 @@ public record ReadinessDocument(
                     readiness.state(),
                     readiness.sentence(),
                     obstacle.map(Check::gate),
-                    obstacle.flatMap(check -> OutlookDocument.text(check.remedy())),
+                    obstacle.flatMap(check -> OutlookDocument.text(check.remedy()))
+                            .or(() -> readiness.defect().map(Defect::remedy)),
                     readiness.head().map(head -> head.server().toString()),
                     readiness.head().filter(head -> !head.isSupposed()).isPresent(),
                     readiness

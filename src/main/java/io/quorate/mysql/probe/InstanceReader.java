@@ -19,6 +19,7 @@ import io.quorate.mysql.ReplicationStatus;
 import io.quorate.mysql.Settings;
 import io.quorate.mysql.resolve.PeerNames;
 import io.quorate.mysql.sql.Row;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
@@ -75,18 +76,42 @@ public final class InstanceReader {
                         .map(answer -> answer.trim().equals("1"))
                         .orElse(false),
                 credentialsAvailable(reading),
-                hindrances(reading).withMissingPrivileges(missingPrivileges(reading)),
+                hindrances(reading, !channels.isEmpty()),
                 EventReader.read(reading),
                 serverSettings.read(variables, reading.rows(ProbeQuery.PERSISTED)));
     }
 
-    private static Hindrances hindrances(ProbeRows reading) {
+    private Hindrances hindrances(ProbeRows reading, boolean isReplica) {
         String waitsFor = reading.rows(ProbeQuery.WAITING_APPLIERS).stream()
                 .findFirst()
                 .map(row -> row.textOrEmpty("state"))
                 .orElse("");
         return new Hindrances(
-                reading.refusesClients(), waitsFor, BlockageReader.heldLock(reading.rows(ProbeQuery.HELD_LOCKS)));
+                reading.refusesClients(),
+                waitsFor,
+                BlockageReader.heldLock(reading.rows(ProbeQuery.HELD_LOCKS)),
+                missingPrivileges(reading),
+                unanswered(reading, isReplica),
+                isReplica && lacksStoredAccount(reading));
+    }
+
+    /** A lag query that returns no number counts as failed. A primary's lag decides nothing. */
+    private Map<String, String> unanswered(ProbeRows reading, boolean isReplica) {
+        Map<String, String> unanswered = new HashMap<>(reading.errors());
+        String lagQuery = Question.LAG.key().name();
+        if (!isReplica) {
+            unanswered.remove(lagQuery);
+        } else if (!settings.queries().getOrDefault(Question.LAG, "").isBlank()
+                && reading.answer(Question.LAG).flatMap(InstanceReader::seconds).isEmpty()) {
+            unanswered.putIfAbsent(lagQuery, "the query returned no number");
+        }
+        return unanswered;
+    }
+
+    /** The replica status cannot tell: it also shows an account that was only given to START REPLICA. */
+    private boolean lacksStoredAccount(ProbeRows reading) {
+        return !settings.queries().containsKey(Question.REPLICATION_CREDENTIALS)
+                && reading.rows(ProbeQuery.CREDENTIALS).stream().anyMatch(row -> row.numberOrZero("nameless") > 0);
     }
 
     /** What an operation needs to know between two steps. */

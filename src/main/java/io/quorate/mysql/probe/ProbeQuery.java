@@ -6,40 +6,40 @@ enum ProbeQuery {
      * Connected replicas, as they registered. First because it is a {@code SHOW}: Connector/J scans the whole of a batch
      * that begins with {@code SELECT} for an {@code INTO} clause, which costs more than reading the results.
      */
-    REPLICAS(Need.WANTED),
+    REPLICAS(Need.WANTED, "the list of replicas"),
     /** The variables that a reading needs, as one row. */
-    VARIABLES(Need.REQUIRED),
+    VARIABLES(Need.REQUIRED, "the global variables"),
     /** One row for each replication channel. */
-    CHANNELS(Need.REQUIRED),
+    CHANNELS(Need.REQUIRED, "the replica status"),
     /** The end of the server's own binary log. */
-    BINLOG_POSITION(Need.WANTED),
+    BINLOG_POSITION(Need.WANTED, "the binary log status"),
     /** Threads that send the binary log to somebody. */
-    DUMP_THREADS(Need.WANTED),
+    DUMP_THREADS(Need.WANTED, "the binlog dump threads"),
     /** Threads that apply replicated changes and wait for what only others can give; asked while there is something to apply. */
-    WAITING_APPLIERS(Need.WANTED),
+    WAITING_APPLIERS(Need.WANTED, "the applier threads"),
     /** Global, backup and table locks that sessions hold; asked of MySQL replicas only. */
-    HELD_LOCKS(Need.WANTED),
+    HELD_LOCKS(Need.WANTED, "the held locks"),
     /** Status of semi-synchronous replication. */
-    SEMI_SYNC_STATUS(Need.WANTED),
+    SEMI_SYNC_STATUS(Need.WANTED, "the semi-sync status"),
     /** Scheduled events; once a primary is dead, its replicas cannot tell which were enabled. */
-    EVENTS(Need.WANTED),
+    EVENTS(Need.WANTED, "the scheduled events"),
     /** Members of the replication group. */
-    GROUP(Need.WANTED),
+    GROUP(Need.WANTED, "the group members"),
     /** SQL nodes of an NDB cluster. */
-    NDB_NODES(Need.WANTED),
+    NDB_NODES(Need.WANTED, "the NDB nodes"),
 
     /** Seconds since the start. */
-    UPTIME(Need.SELDOM),
+    UPTIME(Need.SELDOM, "the uptime"),
     /** How many clients were refused for want of a connection, since the start. */
-    REFUSALS(Need.SELDOM),
+    REFUSALS(Need.SELDOM, "the refused connections"),
     /** Privileges of the topology account; a replica is asked in every probe, since a failover depends on them. */
-    GRANTS(Need.SELDOM),
+    GRANTS(Need.SELDOM, "the grants"),
     /** Whether the account of the replication channel can be read. */
-    CREDENTIALS(Need.SELDOM),
+    CREDENTIALS(Need.SELDOM, "the stored replication account"),
     /** Variables of the server's role that {@code SET PERSIST} has stored. */
-    PERSISTED(Need.SELDOM),
+    PERSISTED(Need.SELDOM, "the persisted variables"),
     /** Names of the variables that the server has; plugins bring and take some while it runs. */
-    VARIABLE_NAMES(Need.SELDOM);
+    VARIABLE_NAMES(Need.SELDOM, "the variable names");
 
     private enum Need {
         REQUIRED,
@@ -48,9 +48,24 @@ enum ProbeQuery {
     }
 
     private final Need need;
+    private final String subject;
 
-    ProbeQuery(Need need) {
+    ProbeQuery(Need need, String subject) {
         this.need = need;
+        this.subject = subject;
+    }
+
+    /** What it reads, for messages. */
+    String subject() {
+        return subject;
+    }
+
+    /** Whether a diagnosis or a promise of readiness is impossible without the answer. */
+    boolean isPremise() {
+        return switch (this) {
+            case REPLICAS, BINLOG_POSITION, SEMI_SYNC_STATUS, GROUP, UPTIME, GRANTS -> true;
+            default -> isRequired();
+        };
     }
 
     /** Whether there is no reading without it. */

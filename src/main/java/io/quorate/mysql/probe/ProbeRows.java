@@ -16,6 +16,7 @@ import java.util.Optional;
  * @param userAnswers of the configured queries; one without an answer is missing
  * @param uptime of the server process
  * @param refusesClients whether it has refused clients of late for want of a connection
+ * @param errors of the parts and configured queries that failed, by subject or configuration key
  */
 public record ProbeRows(
         ServerVersion version,
@@ -23,16 +24,17 @@ public record ProbeRows(
         Map<Question, String> userAnswers,
         Duration uptime,
         boolean refusesClients,
-        Optional<BinlogStart> logStart) {
+        Optional<BinlogStart> logStart,
+        Map<String, String> errors) {
 
-    /** Without the start of the binary log. */
+    /** Without errors and without the start of the binary log. */
     public ProbeRows(
             ServerVersion version,
             Map<ProbeQuery, List<Row>> answers,
             Map<Question, String> userAnswers,
             Duration uptime,
             boolean refusesClients) {
-        this(version, answers, userAnswers, uptime, refusesClients, Optional.empty());
+        this(version, answers, userAnswers, uptime, refusesClients, Optional.empty(), Map.of());
     }
 
     Row variables() {

@@ -2,6 +2,7 @@ package io.quorate.mysql.probe;
 
 import io.quorate.model.InstanceKey;
 import io.quorate.model.ServerVersion;
+import io.quorate.mysql.Question;
 import io.quorate.mysql.Settings;
 import io.quorate.mysql.connection.AdminInterface;
 import io.quorate.mysql.dialect.Dialect;
@@ -16,9 +17,11 @@ import java.util.Comparator;
 import java.util.EnumMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Set;
+import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -28,8 +31,8 @@ import org.slf4j.LoggerFactory;
  * which form of a statement it knows, which parts it refuses.
  *
  * <p>Two round trips when all goes well: our own statements, then the configured queries, if any. If a statement fails
- * the server drops the rest of its batch; then each is sent on its own, once, so that one refusal empties nothing else,
- * and the refused one is left alone for a minute. Used by one thread at a time.
+ * the server drops the rest of its batch; then each is sent on its own, once, so that one refusal empties nothing else.
+ * {@link FailedParts} decides when the failed statement is sent again. Used by one thread at a time.
  */
 public final class ProbeScript {
 
@@ -38,16 +41,22 @@ public final class ProbeScript {
     /** Connections that may be left waiting for a statement that a probe cannot do without. */
     private static final int MAX_BLOCKED = 3;
 
+    /** Shorter than for other seldom parts, so that a readiness warning soon follows an operator's change. */
+    private static final Duration PERSISTED_PERIOD = Duration.ofSeconds(15);
+
     private final InstanceKey key;
     private Settings.Probing settings;
     private UserQueries userQueries;
     private final Map<ProbeQuery, Integer> chosenForms = new EnumMap<>(ProbeQuery.class);
-    private final Map<ProbeQuery, Long> refusedAt = new EnumMap<>(ProbeQuery.class);
+    private final FailedParts failed = new FailedParts();
     private final Map<ProbeQuery, List<Row>> seldomAnswers = new EnumMap<>(ProbeQuery.class);
     private final BinlogStartReader logStart = new BinlogStartReader();
     private @Nullable ServerProfile profile;
     private Map<ProbeQuery, List<String>> forms = Map.of();
     private long seldomAskedAt;
+    private long uptimeReadAt;
+    private long persistedReadAt;
+    private int channelAccounts;
     private boolean isTold;
     private boolean hasBacklog;
     private boolean isReplica;
@@ -77,7 +86,7 @@ public final class ProbeScript {
     public void forget() {
         profile = null;
         chosenForms.clear();
-        refusedAt.clear();
+        failed.clear();
         seldomAnswers.clear();
         logStart.forget();
     }
@@ -147,7 +156,11 @@ public final class ProbeScript {
         for (ProbeQuery part : ProbeQuery.values()) {
             boolean isDue = part == ProbeQuery.WAITING_APPLIERS ? hasBacklog : asksSeldom || !part.isSeldom();
             isDue |= part == ProbeQuery.GRANTS && isReplica;
-            if (forms.containsKey(part) && !isRefused(part) && isDue && (part != ProbeQuery.HELD_LOCKS || isReplica)) {
+            isDue |= part == ProbeQuery.PERSISTED && System.nanoTime() - persistedReadAt > PERSISTED_PERIOD.toNanos();
+            isDue |= part.isSeldom() && failed.contains(part);
+            if (!forms.containsKey(part) || !isDue || (part == ProbeQuery.HELD_LOCKS && !isReplica)) {
+                failed.remove(part);
+            } else if (!failed.isPaused(part)) {
                 parts.add(part);
             }
         }
@@ -164,9 +177,13 @@ public final class ProbeScript {
             throw Failures.blocked(form(ProbeQuery.BINLOG_POSITION)
                     + " is blocked, and not by semi-sync; check the disk and the process list");
         }
-        if (asksSeldom) {
-            keepSeldom(current, answers);
+        if (haveAccountsChanged(answers) && !parts.contains(ProbeQuery.CREDENTIALS)) {
+            answers.putAll(askNow(session, ProbeQuery.CREDENTIALS, blocked));
         }
+        if (asksSeldom) {
+            seldomAskedAt = System.nanoTime();
+        }
+        keepSeldom(current, answers);
         seldomAnswers.forEach(answers::putIfAbsent);
         hasRoles = answers.getOrDefault(ProbeQuery.GRANTS, List.of()).stream()
                 .flatMap(row -> row.first().stream())
@@ -175,21 +192,50 @@ public final class ProbeScript {
         hasBacklog =
                 answers.getOrDefault(ProbeQuery.CHANNELS, List.of()).stream().anyMatch(ProbeScript::hasBacklog);
         if (hasBacklog && !parts.contains(ProbeQuery.WAITING_APPLIERS)) {
-            answers.putAll(askWhyBehind(session, blocked));
+            // Otherwise readiness could name a locked replica until the next probe.
+            answers.putAll(askNow(session, ProbeQuery.WAITING_APPLIERS, blocked));
         }
+        Map<Question, String> userAnswers = userQueries.ask(session, blocked);
         return new ProbeRows(
                 current.version(),
                 answers,
-                userQueries.ask(session, blocked),
+                userAnswers,
                 uptime(),
                 refusesClients || session.isThroughBackDoor(),
-                logStart.read(session, current.version(), answers, blocked));
+                logStart.read(session, current.version(), answers, blocked),
+                errors(isBinlogBlocked));
     }
 
-    /** A new backlog is explained in the same probe, or readiness could name a locked replica until the next one. */
-    private Map<ProbeQuery, List<Row>> askWhyBehind(Session session, List<String> blocked) throws SQLException {
-        ProbeQuery part = ProbeQuery.WAITING_APPLIERS;
-        return forms.containsKey(part) && !isRefused(part) && !blocked.contains(form(part))
+    private Map<String, String> errors(boolean isBinlogBlocked) {
+        Map<String, String> errors = new TreeMap<>();
+        failed.describe(errors);
+        userQueries
+                .errors()
+                .forEach((question, error) -> errors.put(question.key().name(), error));
+        if (isBinlogBlocked) {
+            errors.put(ProbeQuery.BINLOG_POSITION.subject(), "the statement waits for a semi-sync acknowledgement");
+        }
+        return errors;
+    }
+
+    /** Whether a channel got another source or account, or was restarted, so that the stored accounts may have changed. */
+    private boolean haveAccountsChanged(Map<ProbeQuery, List<Row>> answers) {
+        int before = channelAccounts;
+        channelAccounts = 0;
+        for (Row channel : answers.getOrDefault(ProbeQuery.CHANNELS, List.of())) {
+            channelAccounts += Objects.hash(
+                    channel.textOrEmpty("source_host", "master_host"),
+                    channel.textOrEmpty("source_port", "master_port"),
+                    channel.textOrEmpty("source_user", "master_user"),
+                    channel.isYes("replica_io_running", "slave_io_running"));
+        }
+        return channelAccounts != before;
+    }
+
+    /** Asks for a part that this probe's other answers have made necessary. */
+    private Map<ProbeQuery, List<Row>> askNow(Session session, ProbeQuery part, List<String> blocked)
+            throws SQLException {
+        return forms.containsKey(part) && !failed.isPaused(part) && !blocked.contains(form(part))
                 ? ask(session, List.of(part))
                 : Map.of();
     }
@@ -235,17 +281,23 @@ public final class ProbeScript {
 
     private Map<ProbeQuery, List<Row>> ask(Session session, List<ProbeQuery> parts) throws SQLException {
         Map<ProbeQuery, List<Row>> answers = new EnumMap<>(ProbeQuery.class);
+        List<ProbeQuery> batch = new ArrayList<>();
+        List<ProbeQuery> alone = new ArrayList<>();
+        parts.forEach(part -> (failed.contains(part) ? alone : batch).add(part));
         try {
-            List<List<Row>> all = session.askAll(parts.stream().map(this::form).toList());
-            for (int i = 0; i < parts.size(); i++) {
-                answers.put(parts.get(i), all.get(i));
+            List<List<Row>> all = batch.isEmpty()
+                    ? List.of()
+                    : session.askAll(batch.stream().map(this::form).toList());
+            for (int i = 0; i < batch.size(); i++) {
+                answers.put(batch.get(i), all.get(i));
             }
         } catch (SQLException e) {
             if (!Failures.leavesLineUsable(e)) {
                 throw e;
             }
-            askOneByOne(session, parts, answers);
+            alone.addAll(batch);
         }
+        askOneByOne(session, alone, answers);
         return answers;
     }
 
@@ -257,12 +309,13 @@ public final class ProbeScript {
         for (ProbeQuery part : ordered) {
             try {
                 answers.put(part, askInAnyForm(session, part));
+                failed.remove(part);
                 isTold = true;
             } catch (SQLException e) {
                 if (part.isRequired() || !Failures.leavesLineUsable(e)) {
                     throw e;
                 }
-                if (refusedAt.put(part, System.nanoTime()) == null) {
+                if (failed.add(part, e)) {
                     LOG.warn("[{}] failed to report [{}]; the value stays unknown: [{}]", key, part, e.getMessage());
                 }
             }
@@ -291,22 +344,21 @@ public final class ProbeScript {
         return forms.getOrDefault(part, List.of()).get(chosenForms.getOrDefault(part, 0));
     }
 
-    private boolean isRefused(ProbeQuery part) {
-        Long at = refusedAt.get(part);
-        return at != null && !isOver(at);
-    }
-
     private static boolean isOver(long since) {
         return System.nanoTime() - since > ServerProfile.seldom().toNanos();
     }
 
     private void keepSeldom(ServerProfile current, Map<ProbeQuery, List<Row>> answers) {
-        seldomAskedAt = System.nanoTime();
-        for (ProbeQuery part : ProbeQuery.values()) {
-            List<Row> rows = answers.get(part);
-            if (part.isSeldom() && rows != null) {
+        answers.forEach((part, rows) -> {
+            if (part.isSeldom()) {
                 seldomAnswers.put(part, part == ProbeQuery.VARIABLE_NAMES ? List.of() : rows);
             }
+        });
+        if (answers.containsKey(ProbeQuery.PERSISTED)) {
+            persistedReadAt = System.nanoTime();
+        }
+        if (answers.containsKey(ProbeQuery.UPTIME)) {
+            uptimeReadAt = System.nanoTime();
         }
         countRefusals(answers.getOrDefault(ProbeQuery.REFUSALS, List.of()));
         List<Row> names = answers.get(ProbeQuery.VARIABLE_NAMES);
@@ -330,6 +382,6 @@ public final class ProbeScript {
         long told = rows.isEmpty() ? 0 : rows.get(0).numberOrZero("value");
         return rows.isEmpty()
                 ? Duration.ZERO
-                : Duration.ofSeconds(told + (System.nanoTime() - seldomAskedAt) / 1_000_000_000);
+                : Duration.ofSeconds(told + (System.nanoTime() - uptimeReadAt) / 1_000_000_000);
     }
 }

@@ -23,8 +23,8 @@ public record ServerProfile(
 
     private static final String GROUP =
             "SELECT member_id, member_host, member_port, member_state%s FROM performance_schema.replication_group_members";
-    private static final String CREDENTIALS =
-            "SELECT COUNT(*) AS available FROM mysql.slave_master_info WHERE user_name != ''";
+    private static final String CREDENTIALS = "SELECT SUM(user_name != '') AS available,"
+            + " SUM(user_name = '' AND host NOT IN ('', '<NULL>')) AS nameless FROM mysql.slave_master_info";
     private static final String NDB_NODES =
             "SELECT SUBSTRING(service_uri, 9) AS host FROM ndbinfo.processes WHERE process_name = 'mysqld'";
 

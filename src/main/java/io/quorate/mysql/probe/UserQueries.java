@@ -16,8 +16,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The configured queries, asked in one round trip. One that fails is left alone for a minute; meanwhile its last answer
- * holds, except for a lag, which ages. Used by one thread at a time.
+ * The configured queries, asked in one round trip. A query that failed is sent on its own in each probe until it succeeds,
+ * so that it cannot abort the batch. Meanwhile its last answer holds, except for a lag, which ages. Used by one thread at a
+ * time.
  */
 final class UserQueries {
 
@@ -26,7 +27,7 @@ final class UserQueries {
     private final InstanceKey key;
     private final Map<Question, String> queries = new EnumMap<>(Question.class);
     private final Map<Question, String> lastAnswers = new EnumMap<>(Question.class);
-    private final Map<Question, Long> failedAt = new EnumMap<>(Question.class);
+    private final Map<Question, String> errors = new EnumMap<>(Question.class);
 
     /** @param key for messages */
     UserQueries(InstanceKey key, Map<Question, String> configured) {
@@ -55,8 +56,8 @@ final class UserQueries {
         queries.forEach((question, query) -> {
             if (blocked.contains(query)) {
                 failed(question, "an earlier execution timed out and is still running");
-            } else if (!isMuted(question)) {
-                (hasSeveralAnswers(query) ? alone : together).add(question);
+            } else {
+                (hasSeveralAnswers(query) || errors.containsKey(question) ? alone : together).add(question);
             }
         });
         if (together.size() == 1 || !askTogether(session, together)) {
@@ -66,6 +67,11 @@ final class UserQueries {
             askAlone(session, question);
         }
         return new EnumMap<>(lastAnswers);
+    }
+
+    /** The error of each query that failed in the last run. */
+    Map<Question, String> errors() {
+        return errors;
     }
 
     /** Such a query would shift the answers of its neighbours. */
@@ -104,7 +110,7 @@ final class UserQueries {
     }
 
     private void failed(Question question, String reason) {
-        if (failedAt.put(question, System.nanoTime()) == null) {
+        if (errors.put(question, reason) == null) {
             LOG.warn("[{}] failed to run [{}]: [{}]", key, question.key(), reason);
         }
         if (!question.outlivesFailure()) {
@@ -117,17 +123,12 @@ final class UserQueries {
     }
 
     private void keep(Question question, List<Row> rows) {
-        failedAt.remove(question);
+        errors.remove(question);
         Optional<String> answer = Row.firstOf(rows);
         if (answer.isPresent()) {
             lastAnswers.put(question, answer.get());
         } else {
             lastAnswers.remove(question);
         }
-    }
-
-    private boolean isMuted(Question question) {
-        Long at = failedAt.get(question);
-        return at != null && System.nanoTime() - at < ServerProfile.seldom().toNanos();
     }
 }

@@ -17,6 +17,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 class ProbeScriptTest {
 
@@ -41,16 +43,50 @@ class ProbeScriptTest {
                 .doesNotContain("SHOW GLOBAL STATUS LIKE 'Uptime'");
     }
 
+    @ParameterizedTest
+    @CsvSource({
+        "REPLICAS, SHOW REPLICAS, 1227",
+        "BINLOG_POSITION, SHOW MASTER STATUS, 1317",
+        "GRANTS, SHOW GRANTS, 1317",
+        "UPTIME, SHOW GLOBAL STATUS LIKE 'Uptime, 1317",
+        "CREDENTIALS, SELECT SUM(user_name, 1205"
+    })
+    void anErrorIsReportedAndEndsWithItsCause(ProbeQuery part, String statement, int error) throws SQLException {
+        session.fails(statement, error);
+        ProbeRows failed = script.run(session);
+        assertThat(failed.answered(part)).isFalse();
+        assertThat(failed.answered(ProbeQuery.DUMP_THREADS)).isTrue();
+        assertThat(failed.errors()).containsOnlyKeys(part.subject());
+
+        session.sent.clear();
+        assertThat(script.run(session).errors()).containsOnlyKeys(part.subject());
+        assertThat(session.sent).as("the batch, then the failed statement").hasSize(2);
+
+        session.answers(statement, Row.of("value", "1"));
+        ProbeRows healed = script.run(session);
+        assertThat(healed.rows(part)).hasSize(1);
+        assertThat(healed.errors()).isEmpty();
+    }
+
     @Test
-    void aRefusedPartIsReportedMissingAndLeftAlone() throws SQLException {
-        session.fails("SHOW REPLICAS", 1227);
-        ProbeRows reading = script.run(session);
-        assertThat(reading.answered(ProbeQuery.REPLICAS)).isFalse();
-        assertThat(reading.answered(ProbeQuery.DUMP_THREADS)).isTrue();
-        int before = session.sent.size();
+    void aDeniedPartThatNoPromiseDependsOnIsReportedAndPaused() throws SQLException {
+        session.fails("SELECT SUM(user_name", 1142);
         script.run(session);
-        assertThat(session.sent).hasSize(before + 1);
-        assertThat(lastSent()).doesNotContain("SHOW REPLICAS");
+        session.sent.clear();
+
+        assertThat(script.run(session).errors()).containsOnlyKeys(ProbeQuery.CREDENTIALS.subject());
+        assertThat(session.sent).hasSize(1);
+    }
+
+    @Test
+    void theStoredAccountIsReadAgainWhenTheChannelChanges() throws SQLException {
+        session.answers("SHOW REPLICA STATUS", Row.of("Source_Host", "db0"));
+        script.run(session);
+        session.answers("SELECT SUM(user_name", Row.of("nameless", "1"));
+        assertThat(script.run(session).rows(ProbeQuery.CREDENTIALS)).isEmpty();
+
+        session.answers("SHOW REPLICA STATUS", Row.of("Source_Host", "db2"));
+        assertThat(script.run(session).rows(ProbeQuery.CREDENTIALS)).hasSize(1);
     }
 
     @Test

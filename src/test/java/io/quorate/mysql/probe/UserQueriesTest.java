@@ -8,6 +8,7 @@ import io.quorate.mysql.FakeSession;
 import io.quorate.mysql.Question;
 import io.quorate.mysql.sql.Row;
 import java.sql.SQLException;
+import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
 
@@ -50,10 +51,22 @@ class UserQueriesTest {
         session.fails("select region", 1146).fails("select lag", 1146);
         assertThat(queries.ask(session))
                 .containsOnly(Map.entry(Question.DATA_CENTER, "dc1"), Map.entry(Question.REGION, "eu"));
-        int before = session.sent.size();
+        assertThat(queries.errors()).containsOnlyKeys(Question.REGION, Question.LAG);
+    }
+
+    @Test
+    void aFailedQueryIsRepeatedByTheNextProbeOutsideTheBatch() throws SQLException {
+        session.fails("select lag", 1146);
         queries.ask(session);
-        assertThat(session.sent).hasSize(before + 1);
-        assertThat(session.sent.get(before)).containsExactly("select dc");
+        session.sent.clear();
+        session.answers("select lag", Row.of("b", "4"));
+
+        assertThat(queries.ask(session)).containsEntry(Question.LAG, "4");
+        assertThat(session.sent).hasSize(2).last().isEqualTo(List.of("select lag"));
+        assertThat(queries.errors()).isEmpty();
+
+        queries.ask(session);
+        assertThat(session.sent).hasSize(3);
     }
 
     @Test

@@ -6,6 +6,7 @@ import io.quorate.model.Topology;
 import io.quorate.recovery.plan.gate.Check;
 import io.quorate.recovery.plan.gate.Gate;
 import java.time.Instant;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 
@@ -17,6 +18,7 @@ import java.util.Optional;
  * @param risk what of the newest transactions would be lost with the primary
  * @param maxLoss the same as a code; empty when no primary is known
  * @param stall how long a silent primary is waited for; empty when no primary is known
+ * @param defect why the cluster is not ready although no gate blocks a failover
  */
 public record Readiness(
         Topology topology,
@@ -27,7 +29,8 @@ public record Readiness(
         List<Warning> warnings,
         String risk,
         Optional<MaxLoss> maxLoss,
-        Optional<StallPolicy> stall) {
+        Optional<StallPolicy> stall,
+        Optional<Defect> defect) {
 
     /** Worst first. */
     public enum State {
@@ -53,28 +56,32 @@ public record Readiness(
                 .filter(m -> !topology.replicasOf(m.key()).isEmpty())
                 .map(outlooks::ifDead)
                 .toList();
-        Optional<LossForecast> loss = head.map(outlook -> LossForecast.of(topology, outlook));
+        Optional<LossForecast> loss = head.map(outlook -> LossForecast.of(outlooks.scene(), outlook));
+        Optional<Defect> defect = head.flatMap(outlook -> Defect.of(outlooks.scene(), outlook));
+        boolean hasObstacle = head.flatMap(Outlook::obstacle).isPresent();
+        List<Warning> warnings = new ArrayList<>();
+        defect.filter(found -> hasObstacle)
+                .ifPresent(found -> warnings.add(new Warning(Warning.Kind.UNHEALTHY_CLUSTER, found.sentence())));
+        warnings.addAll(Warnings.of(
+                topology, head, sources, outlooks.rules(), outlooks.scene().nodes()));
+        warnings.addAll(PremiseWarnings.of(outlooks));
         return new Readiness(
                 topology,
                 outlooks.scene().alias(),
-                state(topology, head, outlooks),
+                state(topology, head, defect.isPresent(), outlooks),
                 head,
                 sources,
-                Warnings.of(
-                        topology,
-                        head,
-                        sources,
-                        outlooks.rules(),
-                        outlooks.scene().nodes()),
+                warnings,
                 loss.map(LossForecast::sentence).orElse(""),
                 loss.map(LossForecast::bound),
                 primary.map(member ->
-                        StallPolicy.of(topology, member.key(), outlooks.rules().analysis())));
+                        StallPolicy.of(topology, member.key(), outlooks.rules().analysis())),
+                defect.filter(found -> !hasObstacle));
     }
 
-    private static State state(Topology topology, Optional<Outlook> head, Outlooks outlooks) {
+    private static State state(Topology topology, Optional<Outlook> head, boolean hasDefect, Outlooks outlooks) {
         Optional<Check> obstacle = head.flatMap(Outlook::obstacle);
-        if (head.isPresent() && obstacle.isEmpty()) {
+        if (head.isPresent() && obstacle.isEmpty() && !hasDefect) {
             return State.READY;
         }
         Instant now = outlooks.scene().now();
@@ -83,13 +90,18 @@ public record Readiness(
         if (isLostServer || topology.downtimeAt(now).isPresent()) {
             return State.LEFT_ALONE;
         }
-        return obstacle.filter(check -> !check.hasFailed()).isPresent() ? State.UNDECIDED : State.NOT_READY;
+        return !hasDefect && obstacle.filter(check -> !check.hasFailed()).isPresent()
+                ? State.UNDECIDED
+                : State.NOT_READY;
     }
 
     /** One sentence: who would take over, or what keeps everybody from it. */
     public String sentence() {
         if (head.isEmpty()) {
             return "no primary is known";
+        }
+        if (defect.isPresent()) {
+            return defect.get().sentence();
         }
         Optional<Check> obstacle = head.get().obstacle();
         if (obstacle.isPresent()) {

@@ -11,6 +11,7 @@ import io.quorate.model.ReplicationError;
 import io.quorate.model.ReplicationLag;
 import io.quorate.model.ThreadState;
 import io.quorate.model.Topology;
+import io.quorate.settings.ClassificationKeys;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Optional;
@@ -73,7 +74,10 @@ final class SupposedDeath {
         Instance cutOff = replica.withChannels(replica.channels().stream()
                 .map(channel -> channel.source().equals(dead) ? bereft(channel) : channel)
                 .toList());
-        return asksForLag ? cutOff : cutOff.withLag(ReplicationLag.UNKNOWN);
+        // Without an answer to the query, the lag is the channel's, which is unknown once the source is gone.
+        boolean isAnswered = asksForLag
+                && !replica.hindrances().unanswered().containsKey(ClassificationKeys.REPLICATION_LAG_QUERY.name());
+        return isAnswered ? cutOff : cutOff.withLag(ReplicationLag.UNKNOWN);
     }
 
     private static ReplicationChannel bereft(ReplicationChannel channel) {

@@ -44,6 +44,18 @@ public record Warning(Kind kind, String sentence) {
         /** A source in between would not be replaced. */
         INTERMEDIATE_SOURCE,
         /** {@code FenceIsolatedPrimary} is on, but no node would fence the primary. */
-        NO_ISOLATION_FENCE
+        NO_ISOLATION_FENCE,
+        /** A statement of the last probe failed, so a premise of the prediction is unknown. */
+        UNANSWERED_QUERY,
+        /** A value stored by {@code SET PERSIST} contradicts the server's role. */
+        PERSISTED_SETTING,
+        /** A global variable can lose changes or block a server. */
+        UNSAFE_SETTING,
+        /** A replica could not log in to a new source. */
+        REPLICATION_ACCOUNT,
+        /** A replica is stopped, makes no progress, or cannot obtain transactions that it lacks. */
+        UNHEALTHY_REPLICA,
+        /** The cluster has a further reason not to be ready, besides the gate that blocks a failover. */
+        UNHEALTHY_CLUSTER
     }
 }

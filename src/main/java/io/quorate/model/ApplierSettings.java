@@ -1,0 +1,36 @@
+package io.quorate.model;
+
+import java.util.Optional;
+
+/** Settings that decide whether a transaction that a replica has received reaches its tables. */
+public final class ApplierSettings {
+
+    private ApplierSettings() {}
+
+    /** The setting, as {@code name=value}, under which the applier records a GTID although it has skipped its changes. */
+    public static Optional<String> skipping(Instance replica) {
+        ServerSettings settings = replica.settings();
+        return settings.value("replica_skip_errors")
+                .filter(errors -> !errors.isEmpty() && !errors.equalsIgnoreCase("OFF"))
+                .map(errors -> "replica_skip_errors=" + errors)
+                // NDB replication requires IDEMPOTENT and sets it itself.
+                .or(() -> settings.value("replica_exec_mode")
+                        .filter(mode -> mode.equalsIgnoreCase("IDEMPOTENT")
+                                && !replica.version().isNdb())
+                        .map(mode -> "replica_exec_mode=" + mode));
+    }
+
+    /** Why a restart deletes the relay logs that are not applied yet; empty if it keeps them. */
+    public static Optional<String> discardingRelayLogs(Instance replica) {
+        if (replica.usesMariaDbGtid()) {
+            return Optional.of("MariaDB with GTIDs");
+        }
+        return replica.settings().isOn("relay_log_recovery") ? Optional.of("relay_log_recovery=ON") : Optional.empty();
+    }
+
+    /** Whether received transactions survive every restart, also one after a power loss. */
+    public static boolean hasDurableRelayLogs(Instance replica) {
+        return discardingRelayLogs(replica).isEmpty()
+                && replica.settings().value("sync_relay_log").equals(Optional.of("1"));
+    }
+}
