@@ -130,7 +130,7 @@ final class ServerWords {
         value("lacks", (s, v) -> s.missingPrivileges = List.of(v));
         value("binlog-state", (s, v) -> s.binlogState = Optional.of(v));
         value("started-with", (s, v) -> s.logStart = Optional.of(v));
-        value("tag", (s, v) -> s.tags.put(v, "drawn"));
+        value("tag", (s, v) -> s.tags.put(v.split("=", 2)[0], v.contains("=") ? v.split("=", 2)[1] : "drawn"));
         value("set", (s, v) -> s.settings.put(v.split(":", 2)[0], v.split(":", 2)[1]));
         value("persisted", (s, v) -> s.persisted.put(v.split(":", 2)[0], v.split(":", 2)[1]));
         flag("tls", s -> s.tls = true);
