@@ -1,0 +1,59 @@
+package io.quorate.operations.plan.move;
+
+import io.quorate.model.Instance;
+import io.quorate.model.InstanceKey;
+import io.quorate.model.Member;
+import io.quorate.model.ReplicationChannel;
+import io.quorate.model.Topology;
+import io.quorate.model.gtid.GtidSet;
+import io.quorate.operations.plan.Planned.Refusal;
+import io.quorate.operations.plan.RefusalCode;
+import io.quorate.operations.plan.Replica;
+import java.util.Optional;
+
+/** Changing a replica's source deletes its relay logs, which may hold the last copy of a failed primary's commits. */
+final class RelayLogLoss {
+
+    private RelayLogLoss() {}
+
+    /** Empty if the relay logs are applied, or a reachable server has the same transactions. */
+    static Optional<Refusal> refusal(Topology topology, Replica replica, InstanceKey newSource) {
+        Optional<GtidSet> executed = replica.instance().gtid().executed();
+        Optional<GtidSet> retrieved = replica.channel().retrievedGtids();
+        if (executed.isEmpty() || retrieved.isEmpty() || !isCutOff(topology, replica.key())) {
+            return Optional.empty();
+        }
+        GtidSet onlyCopy = retrieved.get().subtract(executed.get());
+        for (Member other : topology.members()) {
+            if (other.isLastCheckValid() && !other.key().equals(replica.key())) {
+                onlyCopy = other.instance()
+                        .flatMap(server -> server.key().equals(newSource)
+                                ? received(server)
+                                : server.gtid().executed())
+                        .map(onlyCopy::subtract)
+                        .orElse(onlyCopy);
+            }
+        }
+        return onlyCopy.isEmpty()
+                ? Optional.empty()
+                : Optional.of(new Refusal(
+                        RefusalCode.OWN_TRANSACTIONS,
+                        "changing the source of " + replica.key() + " would delete its relay logs, which hold"
+                                + " transactions that no reachable server has applied: " + onlyCopy.toLine(),
+                        "let its SQL thread apply them first, or save them with mysqlbinlog and run RESET REPLICA"));
+    }
+
+    /** A reachable server upstream has all that the replica received, even if its last probe is older. */
+    private static boolean isCutOff(Topology topology, InstanceKey replica) {
+        return topology.sourceOf(replica).flatMap(Member::instance).isPresent()
+                && topology.members().stream()
+                        .filter(member ->
+                                member.isLastCheckValid() && !member.key().equals(replica))
+                        .noneMatch(member -> topology.isAncestor(member.key(), replica));
+    }
+
+    private static Optional<GtidSet> received(Instance server) {
+        Optional<GtidSet> retrieved = server.channel().flatMap(ReplicationChannel::retrievedGtids);
+        return server.gtid().executed().map(done -> retrieved.map(done::union).orElse(done));
+    }
+}
