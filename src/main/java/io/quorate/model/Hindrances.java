@@ -15,7 +15,7 @@ import java.util.TreeMap;
  * @param heldLock a lock that a session holds on a replica; probes see it only in MySQL's performance schema
  * @param missingPrivileges what the topology account lacks on the server, see {@link Privileges}
  * @param unanswered the error of each statement that the probe got no answer to; a configured query is named by its key
- * @param lacksStoredAccount whether a channel has no stored account and {@code ReplicationCredentialsQuery} is not set
+ * @param channelsWithoutAccount see {@link Instance#losesAccountOnStop}
  */
 public record Hindrances(
         boolean refusesClients,
@@ -23,18 +23,19 @@ public record Hindrances(
         Optional<Blockage> heldLock,
         List<String> missingPrivileges,
         Map<String, String> unanswered,
-        boolean lacksStoredAccount) {
+        List<String> channelsWithoutAccount) {
 
     public static final Hindrances NONE = new Hindrances(false, "");
 
     public Hindrances {
         missingPrivileges = List.copyOf(missingPrivileges);
+        channelsWithoutAccount = List.copyOf(channelsWithoutAccount);
         unanswered = unanswered.isEmpty() ? Map.of() : Collections.unmodifiableMap(new TreeMap<>(unanswered));
     }
 
     /** With all privileges. */
     public Hindrances(boolean refusesClients, String appliersWaitFor, Optional<Blockage> heldLock) {
-        this(refusesClients, appliersWaitFor, heldLock, List.of(), Map.of(), false);
+        this(refusesClients, appliersWaitFor, heldLock, List.of(), Map.of(), List.of());
     }
 
     /** Without a held lock. */
@@ -48,10 +49,11 @@ public record Hindrances(
     }
 
     public Hindrances withMissingPrivileges(List<String> missing) {
-        return new Hindrances(refusesClients, appliersWaitFor, heldLock, missing, unanswered, lacksStoredAccount);
+        return new Hindrances(refusesClients, appliersWaitFor, heldLock, missing, unanswered, channelsWithoutAccount);
     }
 
     public Hindrances withUnanswered(Map<String, String> errors) {
-        return new Hindrances(refusesClients, appliersWaitFor, heldLock, missingPrivileges, errors, lacksStoredAccount);
+        return new Hindrances(
+                refusesClients, appliersWaitFor, heldLock, missingPrivileges, errors, channelsWithoutAccount);
     }
 }

@@ -100,6 +100,11 @@ public record Instance(
         return channel().map(ReplicationChannel::source).filter(InstanceKey::isValid);
     }
 
+    /** Whether the channel's account is not stored on the server, and {@code ReplicationCredentialsQuery} is not set. */
+    public boolean losesAccountOnStop(String channel) {
+        return hindrances.channelsWithoutAccount().contains(channel);
+    }
+
     public boolean isBinlogServer() {
         return version.isBinlogServer();
     }

@@ -76,12 +76,12 @@ public final class InstanceReader {
                         .map(answer -> answer.trim().equals("1"))
                         .orElse(false),
                 credentialsAvailable(reading),
-                hindrances(reading, !channels.isEmpty()),
+                hindrances(reading, channels),
                 EventReader.read(reading),
                 serverSettings.read(variables, reading.rows(ProbeQuery.PERSISTED)));
     }
 
-    private Hindrances hindrances(ProbeRows reading, boolean isReplica) {
+    private Hindrances hindrances(ProbeRows reading, List<ReplicationChannel> channels) {
         String waitsFor = reading.rows(ProbeQuery.WAITING_APPLIERS).stream()
                 .findFirst()
                 .map(row -> row.textOrEmpty("state"))
@@ -91,8 +91,8 @@ public final class InstanceReader {
                 waitsFor,
                 BlockageReader.heldLock(reading.rows(ProbeQuery.HELD_LOCKS)),
                 missingPrivileges(reading),
-                unanswered(reading, isReplica),
-                isReplica && lacksStoredAccount(reading));
+                unanswered(reading, !channels.isEmpty()),
+                channelsWithoutAccount(reading, channels));
     }
 
     /** A lag query that returns no number counts as failed. A primary's lag decides nothing. */
@@ -108,10 +108,19 @@ public final class InstanceReader {
         return unanswered;
     }
 
-    /** The replica status cannot tell: it also shows an account that was only given to START REPLICA. */
-    private boolean lacksStoredAccount(ProbeRows reading) {
-        return !settings.queries().containsKey(Question.REPLICATION_CREDENTIALS)
-                && reading.rows(ProbeQuery.CREDENTIALS).stream().anyMatch(row -> row.numberOrZero("nameless") > 0);
+    /** The replica status also shows an account that was only given to START REPLICA, until the I/O thread ends. */
+    private List<String> channelsWithoutAccount(ProbeRows reading, List<ReplicationChannel> channels) {
+        if (settings.queries().containsKey(Question.REPLICATION_CREDENTIALS)) {
+            return List.of();
+        }
+        return channels.stream()
+                .filter(channel -> channel.source().isValid() && !channel.name().startsWith("group_replication_"))
+                .filter(channel -> reading.rows(ProbeQuery.CREDENTIALS).stream()
+                        .filter(row -> row.textOrEmpty("channel_name").equals(channel.name()))
+                        .map(row -> row.textOrEmpty("user_name"))
+                        .anyMatch(stored -> stored.isEmpty() || !stored.equals(channel.user())))
+                .map(ReplicationChannel::name)
+                .toList();
     }
 
     /** What an operation needs to know between two steps. */
@@ -239,7 +248,8 @@ public final class InstanceReader {
 
     private boolean credentialsAvailable(ProbeRows reading) {
         return settings.queries().containsKey(Question.REPLICATION_CREDENTIALS)
-                || reading.rows(ProbeQuery.CREDENTIALS).stream().anyMatch(row -> row.numberOrZero("available") > 0);
+                || reading.rows(ProbeQuery.CREDENTIALS).stream()
+                        .anyMatch(row -> !row.textOrEmpty("user_name").isEmpty());
     }
 
     private static String binlogFilter(Row status) {

@@ -23,8 +23,7 @@ public record ServerProfile(
 
     private static final String GROUP =
             "SELECT member_id, member_host, member_port, member_state%s FROM performance_schema.replication_group_members";
-    private static final String CREDENTIALS = "SELECT SUM(user_name != '') AS available,"
-            + " SUM(user_name = '' AND host NOT IN ('', '<NULL>')) AS nameless FROM mysql.slave_master_info";
+    private static final String CREDENTIALS = "SELECT user_name%s FROM mysql.slave_master_info";
     private static final String NDB_NODES =
             "SELECT SUBSTRING(service_uri, 9) AS host FROM ndbinfo.processes WHERE process_name = 'mysqld'";
 
@@ -89,7 +88,9 @@ public record ServerProfile(
         forms.put(ProbeQuery.GRANTS, List.of("SHOW GRANTS"));
         forms.put(ProbeQuery.VARIABLE_NAMES, List.of(Variables.namesStatement()));
         if (!version.isMariaDb()) {
-            forms.put(ProbeQuery.CREDENTIALS, List.of(CREDENTIALS));
+            forms.put(
+                    ProbeQuery.CREDENTIALS,
+                    List.of(CREDENTIALS.formatted(", channel_name"), CREDENTIALS.formatted("")));
         }
         return forms;
     }

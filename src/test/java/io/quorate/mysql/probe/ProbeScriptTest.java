@@ -49,7 +49,7 @@ class ProbeScriptTest {
         "BINLOG_POSITION, SHOW MASTER STATUS, 1317",
         "GRANTS, SHOW GRANTS, 1317",
         "UPTIME, SHOW GLOBAL STATUS LIKE 'Uptime, 1317",
-        "CREDENTIALS, SELECT SUM(user_name, 1205"
+        "CREDENTIALS, SELECT user_name, 1205"
     })
     void anErrorIsReportedAndEndsWithItsCause(ProbeQuery part, String statement, int error) throws SQLException {
         session.fails(statement, error);
@@ -70,7 +70,7 @@ class ProbeScriptTest {
 
     @Test
     void aDeniedPartThatNoPromiseDependsOnIsReportedAndPaused() throws SQLException {
-        session.fails("SELECT SUM(user_name", 1142);
+        session.fails("SELECT user_name", 1142);
         script.run(session);
         session.sent.clear();
 
@@ -82,7 +82,7 @@ class ProbeScriptTest {
     void theStoredAccountIsReadAgainWhenTheChannelChanges() throws SQLException {
         session.answers("SHOW REPLICA STATUS", Row.of("Source_Host", "db0"));
         script.run(session);
-        session.answers("SELECT SUM(user_name", Row.of("nameless", "1"));
+        session.answers("SELECT user_name", Row.of("user_name", "repl"));
         assertThat(script.run(session).rows(ProbeQuery.CREDENTIALS)).isEmpty();
 
         session.answers("SHOW REPLICA STATUS", Row.of("Source_Host", "db2"));

@@ -116,7 +116,7 @@ final class PremiseWarnings {
                             + " acknowledgements that no replica sends; run: quorate-client disable-semi-sync-master "
                             + key);
         }
-        if (replica.hindrances().lacksStoredAccount()) {
+        if (replica.losesAccountOnStop(channel.name())) {
             add(
                     Kind.REPLICATION_ACCOUNT,
                     key + " has no stored replication account, so it cannot connect once a failover has restarted its"
