@@ -186,7 +186,9 @@ public final class InstanceJson {
         json.writeNumberField(
                 "SQLDelay",
                 instance.map(Instance::configuredDelay).orElse(Duration.ZERO).toSeconds());
-        json.writeStringField("ExecutedGtidSet", text(gtid.executed()));
+        json.writeStringField(
+                "ExecutedGtidSet",
+                text(member.observation().whole().flatMap(whole -> whole.gtid().executed())));
         json.writeStringField("GtidPurged", text(gtid.purged()));
         json.writeStringField("GtidErrant", text(gtid.errant()));
         KeyJson.nullable(json, "SlaveLagSeconds", member.lag().seconds());

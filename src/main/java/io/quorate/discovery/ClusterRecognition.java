@@ -117,8 +117,12 @@ public final class ClusterRecognition {
     private static Lineage.Seen seen(ClusterView cluster, ServerStatuses statuses) {
         Set<InstanceKey> members = new HashSet<>();
         Set<InstanceKey> answering = new HashSet<>();
+        Set<InstanceKey> shared = new HashSet<>();
         for (Member member : cluster.topology().members()) {
             members.add(member.key());
+            if (member.observation().shared().isPresent()) {
+                shared.add(member.key());
+            }
             if (member.isLastCheckValid()) {
                 answering.add(member.key());
             }
@@ -134,7 +138,8 @@ public final class ClusterRecognition {
                         .flatMap(statuses::of)
                         .filter(status -> status.state() == ServerStatus.State.RELEASED
                                 && !status.primary().equals(status.key()))
-                        .isPresent());
+                        .isPresent(),
+                shared);
     }
 
     private static Lineage.Head head(ClusterView cluster, ServerStatuses statuses) {

@@ -95,6 +95,7 @@ final class LegacyValues {
         List<Observation> servers = view.clusters().stream()
                 .flatMap(cluster -> cluster.topology().members().stream())
                 .map(Member::observation)
+                .filter(Observation::isHome)
                 .toList();
         values.put("discoveries.attempt", ports.readModel().probes().attempts());
         values.put("discoveries.fail", ports.readModel().probes().failures());

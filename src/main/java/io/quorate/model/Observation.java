@@ -2,6 +2,7 @@ package io.quorate.model;
 
 import java.time.Duration;
 import java.time.Instant;
+import java.util.List;
 import java.util.Optional;
 
 /**
@@ -17,6 +18,7 @@ import java.util.Optional;
  * @param failedAttempts how many bad probes and missed pulses that row has; 0 after a good probe
  * @param latency how long the last good probe took
  * @param observer the node that made the latest probe; empty for this node
+ * @param shared present if the server replicates from several clusters and {@code instance} is its view in one of them
  */
 public record Observation(
         InstanceKey key,
@@ -29,7 +31,16 @@ public record Observation(
         Optional<Instant> failingSince,
         int failedAttempts,
         Duration latency,
-        Optional<String> observer) {
+        Optional<String> observer,
+        Optional<Shared> shared) {
+
+    /**
+     * What a cluster's view of a multi-source replica leaves out; see {@link ClusterScope}.
+     *
+     * @param whole the probe with all channels and all GTIDs
+     * @param isHome whether look-ups by server key find the server in this cluster
+     */
+    public record Shared(Instance whole, boolean isHome) {}
 
     /** An observation by this node. */
     public Observation(
@@ -54,6 +65,7 @@ public record Observation(
                 failingSince,
                 failedAttempts,
                 latency,
+                Optional.empty(),
                 Optional.empty());
     }
 
@@ -70,7 +82,8 @@ public record Observation(
                 failingSince,
                 failedAttempts,
                 latency,
-                Optional.of(node));
+                Optional.of(node),
+                shared);
     }
 
     /** A server that was named but never probed. */
@@ -115,7 +128,9 @@ public record Observation(
                 Optional.of(why),
                 failingSince.isPresent() ? failingSince : Optional.of(began),
                 failedAttempts + 1,
-                latency);
+                latency,
+                Optional.empty(),
+                shared);
     }
 
     /** The same, with what was worked out about the instance since. */
@@ -131,7 +146,44 @@ public record Observation(
                 failingSince,
                 failedAttempts,
                 latency,
-                observer);
+                observer,
+                shared);
+    }
+
+    /** The same probe as one of the server's clusters sees it. */
+    public Observation viewedAs(Instance view, boolean isHome) {
+        return new Observation(
+                key,
+                Optional.of(view),
+                lastAttempted,
+                lastChecked,
+                lastSeen,
+                partialSuccess,
+                failure,
+                failingSince,
+                failedAttempts,
+                latency,
+                observer,
+                whole().map(whole -> new Shared(whole, isHome)));
+    }
+
+    /** The last good probe with all channels and all GTIDs. */
+    public Optional<Instance> whole() {
+        return shared.isPresent() ? shared.map(Shared::whole) : instance;
+    }
+
+    /** False in the additional clusters of a multi-source replica. Fleet-wide lists skip those, to count it once. */
+    public boolean isHome() {
+        return shared.map(Shared::isHome).orElse(true);
+    }
+
+    /** The channels with a source that do not place the server in this cluster. */
+    public List<ReplicationChannel> otherChannels() {
+        Optional<String> own = instance.flatMap(Instance::channel).map(ReplicationChannel::name);
+        return shared.stream()
+                .flatMap(all -> ClusterScope.withSource(all.whole().channels()).stream())
+                .filter(channel -> !own.equals(Optional.of(channel.name())))
+                .toList();
     }
 
     /** The same, filed under the name the server goes by. */
@@ -147,7 +199,8 @@ public record Observation(
                 failingSince,
                 failedAttempts,
                 latency,
-                observer);
+                observer,
+                shared);
     }
 
     /** While a probe is under way. */
@@ -163,7 +216,8 @@ public record Observation(
                 failingSince,
                 failedAttempts,
                 latency,
-                observer);
+                observer,
+                shared);
     }
 
     /** Whether the latest ended probe was a good one. */

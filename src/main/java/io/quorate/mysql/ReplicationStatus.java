@@ -18,6 +18,10 @@ public record ReplicationStatus(
         channels = List.copyOf(channels);
     }
 
+    ReplicationStatus with(List<ReplicationChannel> newChannels, Optional<GtidSet> newExecuted) {
+        return new ReplicationStatus(newChannels, newExecuted, isReadOnly, isSuperReadOnly);
+    }
+
     /** The channel of this name, '' for the default one. */
     public Optional<ReplicationChannel> channel(String name) {
         return channels.stream().filter(c -> c.name().equals(name)).findFirst();

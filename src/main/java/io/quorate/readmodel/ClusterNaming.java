@@ -57,7 +57,7 @@ public record ClusterNaming(SortedMap<String, String> patterns) {
         }
         Optional<Member> speaker = Stream.concat(topology.primary().stream(), topology.members().stream())
                 .filter(m -> m.instance().map(i -> !i.clusterAlias().isEmpty()).orElse(false))
-                .filter(m -> !isLost(m, now))
+                .filter(m -> !isLost(m, now) && speaksFor(m))
                 .findFirst();
         return speaker.map(m -> new Claim(
                 topology.name(),
@@ -79,6 +79,11 @@ public record ClusterNaming(SortedMap<String, String> patterns) {
                 .filter(Member::isLastCheckValid)
                 .count();
         return (int) Math.min(stayed * ONE_SHARE, ALL_SHARES);
+    }
+
+    /** What a query answers on a multi-source replica may be the name of any of its clusters. */
+    private static boolean speaksFor(Member member) {
+        return member.observation().shared().isEmpty() || member.depth() == 0;
     }
 
     private static String suggestion(Member member) {

@@ -22,7 +22,9 @@ public final class TopologyRecorder {
     /** To be proposed in this order; none when no server is known. */
     public static List<RecordTopologies> changes(FleetView view, Instant at) {
         List<Placement> all = view.clusters().stream()
-                .flatMap(cluster -> cluster.topology().members().stream().map(member -> placement(cluster, member)))
+                .flatMap(cluster -> cluster.topology().members().stream()
+                        .filter(member -> member.observation().isHome())
+                        .map(member -> placement(cluster, member)))
                 .limit(MOST)
                 .toList();
         List<RecordTopologies> changes = new ArrayList<>();

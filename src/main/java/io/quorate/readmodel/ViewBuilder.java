@@ -10,6 +10,7 @@ import io.quorate.statemachine.ServerStatuses;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Collections;
+import java.util.Comparator;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
@@ -25,7 +26,7 @@ final class ViewBuilder {
     private final ClusterNaming naming;
     private final Aliases aliases = new Aliases();
 
-    /** A server that moves between two clusters is briefly in both. */
+    /** A multi-source replica is in several clusters, and a server that moves is briefly in two. */
     private final NameIndex<InstanceKey> holders = new NameIndex<>();
 
     private TreePMap<String, ClusterView> clusters = TreePMap.empty();
@@ -108,6 +109,10 @@ final class ViewBuilder {
         List<InstanceKey> former = keys(before);
         List<InstanceKey> present = keys(after);
         if (before.isPresent() == after.isPresent() && former.equals(present)) {
+            // The home of a multi-source replica can change while all clusters keep their servers.
+            after.ifPresent(view -> view.topology().members().stream()
+                    .filter(member -> member.observation().shared().isPresent())
+                    .forEach(member -> locate(member.key())));
             return false;
         }
         former.forEach(key -> holders.remove(key, name));
@@ -123,12 +128,21 @@ final class ViewBuilder {
         return keys;
     }
 
-    /** A server belongs to the cluster in which it was seen last. */
+    /** A server belongs to the cluster in which it was seen last; a multi-source replica to its home cluster. */
     private void locate(InstanceKey key) {
+        Comparator<String> preferred =
+                Comparator.comparing((String name) -> isHome(name, key)).thenComparing(name -> seenIn(name, key));
         clusterOf = holders.of(key).stream()
-                .reduce((a, b) -> seenIn(b, key).isBefore(seenIn(a, key)) ? a : b)
+                .reduce((a, b) -> preferred.compare(b, a) < 0 ? a : b)
                 .map(name -> clusterOf.plus(key, name))
                 .orElseGet(() -> clusterOf.minus(key));
+    }
+
+    private boolean isHome(String name, InstanceKey key) {
+        return cluster(name)
+                .flatMap(view -> view.member(key))
+                .filter(member -> member.observation().isHome())
+                .isPresent();
     }
 
     private Instant seenIn(String name, InstanceKey key) {

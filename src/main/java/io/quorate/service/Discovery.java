@@ -88,8 +88,12 @@ public record Discovery(FleetLookup fleet, Changes changes, DiscoveryCommands pr
     }
 
     public CompletionStage<ClusterState> forget(Requester by, ClusterView cluster) {
-        List<InstanceKey> keys =
-                cluster.topology().members().stream().map(Member::key).toList();
+        // A multi-source replica stays monitored for its other clusters.
+        List<InstanceKey> keys = cluster.topology().members().stream()
+                .filter(member -> member.depth() == 0
+                        || member.observation().otherChannels().isEmpty())
+                .map(Member::key)
+                .toList();
         return changes.propose(by, new FleetChange.Forget(keys, fleet.now().plus(forgetFor)));
     }
 }

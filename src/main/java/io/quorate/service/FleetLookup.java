@@ -1,6 +1,7 @@
 package io.quorate.service;
 
 import io.quorate.api.v2.ProblemCode;
+import io.quorate.model.ClusterScope;
 import io.quorate.model.InstanceKey;
 import io.quorate.model.Member;
 import io.quorate.model.RecoveryRecord;
@@ -18,7 +19,6 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
-import java.util.stream.Stream;
 
 /** Finds servers and clusters by the names that users give them. */
 public record FleetLookup(Ports ports, int defaultPort) {
@@ -111,11 +111,8 @@ public record FleetLookup(Ports ports, int defaultPort) {
 
     /** The planners' input for the clusters of these servers, as last probed. */
     public Situation situation(InstanceKey... keys) {
-        List<Topology> clusters = Stream.of(keys)
-                .flatMap(key -> view().clusterOf(key).stream())
-                .map(ClusterView::topology)
-                .distinct()
-                .toList();
+        List<Topology> clusters = ClusterScope.clustersOf(
+                List.of(keys), key -> view().clusterOf(key).map(ClusterView::topology));
         return new Situation(Compatibility.merged(clusters), ports.operations().policy(), now());
     }
 

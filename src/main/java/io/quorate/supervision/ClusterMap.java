@@ -16,7 +16,7 @@ import java.util.TreeSet;
 /**
  * Which server belongs to which replication cluster. A cluster bears the name of its head: the server one comes to by
  * walking up the replication links. In a ring the member that names the cluster already goes on naming it, else the
- * first by key does.
+ * first by key does. The other channels of a multi-source replica join no clusters: they only give their sources a place.
  *
  * <p>Not safe for several threads; owned by one actor. A change costs the size of the part of the tree that moves.
  */
@@ -25,6 +25,11 @@ final class ClusterMap {
     private final Map<InstanceKey, InstanceKey> above = new HashMap<>();
     private final Map<InstanceKey, Set<InstanceKey>> below = new HashMap<>();
     private final Map<InstanceKey, String> clusterOf = new HashMap<>();
+
+    /** The sources of each multi-source replica, except the one above it; and the reverse. */
+    private final Map<InstanceKey, Set<InstanceKey>> otherSources = new HashMap<>();
+
+    private final Map<InstanceKey, Set<InstanceKey>> otherReplicas = new HashMap<>();
 
     /**
      * The server has this server above it (or none).
@@ -44,13 +49,64 @@ final class ClusterMap {
     }
 
     /**
+     * The server also replicates from these.
+     *
+     * @return those of them that are new
+     */
+    Set<InstanceKey> placeAlso(InstanceKey key, Set<InstanceKey> sources) {
+        if (otherSourcesOf(key).equals(sources)) {
+            return Set.of();
+        }
+        for (InstanceKey former : otherSourcesOf(key)) {
+            otherReplicas.computeIfPresent(former, (source, replicas) -> {
+                replicas.remove(key);
+                return replicas.isEmpty() ? null : replicas;
+            });
+        }
+        otherSources.compute(key, (k, former) -> sources.isEmpty() ? null : sources);
+        Set<InstanceKey> added = new HashSet<>();
+        for (InstanceKey source : sources) {
+            otherReplicas.computeIfAbsent(source, s -> new HashSet<>()).add(key);
+            if (clusterOf.putIfAbsent(source, source.toString()) == null) {
+                added.add(source);
+            }
+        }
+        return added;
+    }
+
+    Set<InstanceKey> otherSourcesOf(InstanceKey key) {
+        return otherSources.getOrDefault(key, Set.of());
+    }
+
+    /** The servers of this server's cluster, except multi-source replicas and the servers below them. */
+    Set<InstanceKey> withoutMultiSource(InstanceKey member) {
+        Set<InstanceKey> path = new HashSet<>();
+        InstanceKey head = member;
+        for (InstanceKey at = member; at != null && path.add(at); at = above.get(at)) {
+            head = at;
+        }
+        Set<InstanceKey> found = new HashSet<>();
+        Deque<InstanceKey> left = new ArrayDeque<>(List.of(head));
+        while (!left.isEmpty()) {
+            InstanceKey key = left.pop();
+            if (found.add(key)) {
+                below.getOrDefault(key, Set.of()).stream()
+                        .filter(replica -> !otherSources.containsKey(replica))
+                        .forEach(left::add);
+            }
+        }
+        return found;
+    }
+
+    /**
      * The server is not watched any more. While replicas name it, it stays as their head.
      *
      * @return the servers whose cluster has changed by that
      */
     Set<InstanceKey> remove(InstanceKey key) {
         unlink(key);
-        if (below.containsKey(key)) {
+        placeAlso(key, Set.of());
+        if (isSource(key)) {
             return rename(key);
         }
         clusterOf.remove(key);
@@ -68,7 +124,7 @@ final class ClusterMap {
     }
 
     boolean isSource(InstanceKey key) {
-        return below.containsKey(key);
+        return below.containsKey(key) || otherReplicas.containsKey(key);
     }
 
     private void link(InstanceKey key, InstanceKey source) {
@@ -98,6 +154,7 @@ final class ClusterMap {
             if (walked.add(key)) {
                 if (!name.equals(clusterOf.put(key, name))) {
                     changed.add(key);
+                    changed.addAll(otherReplicas.getOrDefault(key, Set.of()));
                 }
                 left.addAll(below.getOrDefault(key, Set.of()));
             }

@@ -4,6 +4,7 @@ import io.quorate.model.Instance;
 import io.quorate.model.InstanceKey;
 import io.quorate.model.Observation;
 import io.quorate.model.RecoveryRecord;
+import io.quorate.model.ReplicationChannel;
 import io.quorate.model.gtid.ErrantGtids;
 import io.quorate.model.gtid.GtidSet;
 import io.quorate.model.gtid.GtidSource;
@@ -30,7 +31,10 @@ final class ErrantCheck {
      */
     private record Suspect(InstanceKey source, GtidSet executed, Instant readBy, Optional<GtidSet> verified) {}
 
-    private final Map<InstanceKey, Suspect> suspects = new HashMap<>();
+    /** A multi-source replica is checked once for each of its clusters. */
+    private record Channel(InstanceKey replica, String name) {}
+
+    private final Map<Channel, Suspect> suspects = new HashMap<>();
 
     /**
      * The observation with its errant set, as far as the last readings of the servers above it tell.
@@ -42,7 +46,13 @@ final class ErrantCheck {
             Observation probe,
             Map<InstanceKey, Observation> known,
             Function<InstanceKey, List<RecoveryRecord>> recoveries) {
-        Optional<Suspect> before = Optional.ofNullable(suspects.remove(probe.key()));
+        Channel channel = new Channel(
+                probe.key(),
+                probe.instance()
+                        .flatMap(Instance::channel)
+                        .map(ReplicationChannel::name)
+                        .orElse(""));
+        Optional<Suspect> before = Optional.ofNullable(suspects.remove(channel));
         Optional<Observation> source = probe.instance().flatMap(Instance::above).map(known::get);
         Optional<GtidSet> own = executed(probe);
         Optional<GtidSet> theirs = source.flatMap(ErrantCheck::executed);
@@ -54,7 +64,7 @@ final class ErrantCheck {
         Optional<GtidSet> errant = ErrantGtids.of(own.get(), theirs.get(), lineage);
         if (errant.filter(set -> !set.isEmpty()).isPresent()) {
             Suspect suspect = advance(before, probe, source.orElseThrow());
-            suspects.put(probe.key(), suspect);
+            suspects.put(channel, suspect);
             errant = ErrantGtids.confirmed(
                     own.get(), theirs.get(), lineage, localWriters(instance, known, recoveries), suspect.verified());
         }

@@ -63,6 +63,7 @@ public final class Lineage {
      * @param members all its servers
      * @param answering those of them that were seen at the last attempt
      * @param wasReplaced whether a failover replaced the head, and it has not rejoined since
+     * @param shared its multi-source replicas, which say nothing about which cluster it is
      */
     public record Seen(
             String name,
@@ -71,7 +72,20 @@ public final class Lineage {
             Head head,
             Set<InstanceKey> members,
             Set<InstanceKey> answering,
-            boolean wasReplaced) {
+            boolean wasReplaced,
+            Set<InstanceKey> shared) {
+
+        /** Without multi-source replicas. */
+        public Seen(
+                String name,
+                String alias,
+                String wish,
+                Head head,
+                Set<InstanceKey> members,
+                Set<InstanceKey> answering,
+                boolean wasReplaced) {
+            this(name, alias, wish, head, members, answering, wasReplaced, Set.of());
+        }
 
         private boolean isLed() {
             return head == Head.WRITABLE && answering.size() > 1;
@@ -159,7 +173,7 @@ public final class Lineage {
         seen.values().stream()
                 .filter(cluster -> book.named(cluster.name()).isEmpty() && !owners.containsKey(cluster.name()))
                 .filter(cluster -> !cluster.answering().isEmpty() && cluster.head() != Head.FENCED)
-                .filter(cluster -> isAtRest(cluster, now) || taken.isDisjointFrom(cluster.members()))
+                .filter(cluster -> isAtRest(cluster, now) || taken.isDisjointFrom(cluster.members(), cluster))
                 .map(cluster ->
                         new Identify(cluster.name(), ids.get(), cluster.alias(), new TreeSet<>(cluster.members())))
                 .forEach(changes::add);
@@ -184,7 +198,11 @@ public final class Lineage {
     /** The place of each server that answers. */
     private static Map<InstanceKey, String> places(Map<String, Seen> seen) {
         Map<InstanceKey, String> places = new HashMap<>();
-        seen.values().forEach(cluster -> cluster.answering().forEach(key -> places.put(key, cluster.name())));
+        seen.values()
+                .forEach(cluster -> cluster.answering().stream()
+                        .filter(key -> !cluster.shared().contains(key)
+                                || key.toString().equals(cluster.name()))
+                        .forEach(key -> places.put(key, cluster.name())));
         return places;
     }
 
@@ -272,18 +290,20 @@ public final class Lineage {
         TreeSet<InstanceKey> members = new TreeSet<>(home.members());
         entry.members().stream().filter(fenced::contains).forEach(members::add);
         boolean isAnother = !members.equals(entry.members());
-        boolean isSettled = isAnother && (isAtRest(home, now) || hasOnlyGrown(entry, members, taken));
+        boolean isSettled = isAnother && (isAtRest(home, now) || hasOnlyGrown(entry, members, home, taken));
         if (!isSettled && entry.alias().equals(home.alias())) {
             return Optional.empty();
         }
         return Optional.of(new Review(home.name(), home.alias(), isSettled ? members : entry.members()));
     }
 
-    private static boolean hasOnlyGrown(Entry entry, Set<InstanceKey> members, Taken taken) {
+    private static boolean hasOnlyGrown(Entry entry, Set<InstanceKey> members, Seen home, Taken taken) {
         return members.containsAll(entry.members())
-                && taken.isDisjointFrom(members.stream()
-                        .filter(key -> !entry.members().contains(key))
-                        .toList());
+                && taken.isDisjointFrom(
+                        members.stream()
+                                .filter(key -> !entry.members().contains(key))
+                                .toList(),
+                        home);
     }
 
     /** The servers that known clusters have; put together when somebody asks, which is seldom. */
@@ -296,7 +316,8 @@ public final class Lineage {
             this.book = book;
         }
 
-        boolean isDisjointFrom(Collection<InstanceKey> others) {
+        /** A multi-source replica may be in any number of clusters, unless it heads one or is recorded as doing so. */
+        boolean isDisjointFrom(Collection<InstanceKey> others, Seen cluster) {
             Set<InstanceKey> all = keys;
             if (all == null) {
                 all = new HashSet<>();
@@ -305,7 +326,11 @@ public final class Lineage {
                 }
                 keys = all;
             }
-            return others.stream().noneMatch(all::contains);
+            return others.stream()
+                    .filter(all::contains)
+                    .allMatch(key -> cluster.shared().contains(key)
+                            && !key.toString().equals(cluster.name())
+                            && book.named(key.toString()).isEmpty());
         }
     }
 }

@@ -1,5 +1,6 @@
 package io.quorate.supervision;
 
+import io.quorate.model.ClusterScope;
 import io.quorate.model.Instance;
 import io.quorate.model.InstanceKey;
 import io.quorate.model.Observation;
@@ -28,8 +29,8 @@ final class Promotions {
      */
     static Observation heeded(Observation seen, List<RecoveryRecord> recoveries) {
         return replacedBy(seen, recoveries)
-                .flatMap(replaced -> seen.instance())
-                .map(instance -> seen.with(withoutSource(instance)))
+                .flatMap(replaced -> seen.instance().map(instance -> withoutSource(instance, replaced)))
+                .map(seen::with)
                 .orElse(seen);
     }
 
@@ -70,6 +71,15 @@ final class Promotions {
                 .filter(own -> own.isReadOnly() && own.semiSync().isAvailable())
                 .map(own -> seen.with(own.withSemiSync(own.semiSync().withSourceEnabled())))
                 .orElse(seen);
+    }
+
+    /** A multi-source replica gives up only the channel from the primary that it replaces. */
+    private static Instance withoutSource(Instance instance, InstanceKey replaced) {
+        return ClusterScope.isMultiSource(instance)
+                ? instance.withChannels(instance.channels().stream()
+                        .filter(channel -> !channel.source().equals(replaced))
+                        .toList())
+                : withoutSource(instance);
     }
 
     static Instance withoutSource(Instance instance) {

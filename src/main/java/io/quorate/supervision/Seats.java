@@ -18,13 +18,15 @@ import java.util.function.Consumer;
 
 /**
  * Who supervises whom: keeps the last observation of each watched server, places it in its replication cluster, and
- * tells the cluster's {@link Supervisor}, which is started when a cluster is new. For the supervisors' thread only.
+ * tells the cluster's {@link Supervisor}, which is started when a cluster is new. A multi-source replica is told to each of
+ * its clusters ({@link MultiSourceViews}). For the supervisors' thread only.
  */
 final class Seats {
 
     private final ActorContext<?> context;
     private final Supervisors.SupervisorFactory factory;
     private final ActorRef<Fleet.Command> fleet;
+    private final MultiSourceViews views;
     private final ClusterMap clusters = new ClusterMap();
     private final Map<InstanceKey, Observation> observations = new HashMap<>();
     private final Map<String, ActorRef<Supervisor.Command>> supervisors = new HashMap<>();
@@ -33,10 +35,19 @@ final class Seats {
     private final Set<String> retiring = new HashSet<>();
 
     private long started;
-    private final Map<InstanceKey, String> heldBy = new HashMap<>();
+    private final Map<InstanceKey, Set<String>> heldBy = new HashMap<>();
+
+    /** Servers whose clusters get views of their probes. */
+    private final Set<InstanceKey> shared = new HashSet<>();
+
     private final Set<InstanceKey> pulsed = new HashSet<>();
 
-    Seats(ActorContext<?> context, Supervisors.SupervisorFactory factory, ActorRef<Fleet.Command> fleet) {
+    Seats(
+            ActorContext<?> context,
+            Supervisors.SupervisorFactory factory,
+            ActorRef<Fleet.Command> fleet,
+            MultiSourceViews views) {
+        this.views = views;
         this.context = context;
         this.factory = factory;
         this.fleet = fleet;
@@ -45,6 +56,14 @@ final class Seats {
     /** The last of each server that was seen; a view that changes. */
     Map<InstanceKey, Observation> observations() {
         return Collections.unmodifiableMap(observations);
+    }
+
+    /** The latest probe of a multi-source replica as the cluster of another server sees it, if it belongs to that one. */
+    Optional<Observation> viewNextTo(InstanceKey key, InstanceKey other) {
+        return clusters.clusterOf(other)
+                .filter(name -> shared.contains(key))
+                .flatMap(name -> Optional.ofNullable(observations.get(key))
+                        .map(seen -> views.views(seen, clusters, observations).get(name)));
     }
 
     /** Whether this node has probed the server, well or in vain. */
@@ -66,7 +85,7 @@ final class Seats {
     /** Tells those who have these servers that something else is said of them. */
     void tellNotes(Set<InstanceKey> keys) {
         keys.stream()
-                .flatMap(key -> clusters.clusterOf(key).stream())
+                .flatMap(key -> heldBy.getOrDefault(key, Set.of()).stream())
                 .distinct()
                 .forEach(name -> supervisorOf(name).tell(Supervisor.NotesChanged.INSTANCE));
     }
@@ -83,32 +102,44 @@ final class Seats {
         InstanceKey key = observation.key();
         observations.put(key, observation);
         Optional<InstanceKey> former = clusters.sourceOf(key);
-        Set<InstanceKey> moved = clusters.place(key, observation.above());
+        Set<InstanceKey> formerOthers = clusters.otherSourcesOf(key);
+        MultiSourceViews.Links links = views.links(observation);
+        if (links.isShared()) {
+            shared.add(key);
+        } else {
+            shared.remove(key);
+        }
+        Set<InstanceKey> moved = clusters.place(key, links.above());
+        clusters.placeAlso(key, links.others()).forEach(this::send);
         moved.stream().filter(other -> !other.equals(key)).forEach(this::send);
         send(key, replyTo);
-        former.ifPresent(this::removeIfOnlyNamed);
-        former.ifPresent(this::updatePulse);
-        observation.above().ifPresent(this::updatePulse);
+        former.ifPresent(this::release);
+        formerOthers.forEach(this::release);
+        links.above().ifPresent(this::updatePulse);
+        links.others().forEach(this::updatePulse);
     }
 
     /** The server is not watched any more. It keeps its place while others replicate from it. */
     void remove(InstanceKey key) {
         observations.remove(key);
+        shared.remove(key);
+        Set<InstanceKey> formerOthers = clusters.otherSourcesOf(key);
         Optional<InstanceKey> former = clusters.sourceOf(key);
         Set<InstanceKey> moved = clusters.remove(key);
         if (clusters.clusterOf(key).isPresent()) {
             send(key);
         } else {
-            leave(key, Optional.empty());
+            leave(key, Set.of());
         }
         moved.forEach(this::send);
-        former.ifPresent(this::removeIfOnlyNamed);
-        former.ifPresent(this::updatePulse);
+        former.ifPresent(this::release);
+        formerOthers.forEach(this::release);
     }
 
     /** @param onIdle called on any thread for each empty cluster that has no work left; must lead to {@link #retire} */
     void findIdle(Consumer<String> onIdle) {
-        Set<String> occupied = new HashSet<>(heldBy.values());
+        Set<String> occupied = new HashSet<>();
+        heldBy.values().forEach(occupied::addAll);
         supervisors.forEach((name, supervisor) -> {
             if (!occupied.contains(name)) {
                 retiring.add(name);
@@ -125,11 +156,12 @@ final class Seats {
     }
 
     /** A server that nobody has looked at had its place only because others replicated from it. */
-    private void removeIfOnlyNamed(InstanceKey source) {
+    private void release(InstanceKey source) {
         if (!observations.containsKey(source) && !clusters.isSource(source)) {
             clusters.remove(source);
-            leave(source, Optional.empty());
+            leave(source, Set.of());
         }
+        updatePulse(source);
     }
 
     private void send(InstanceKey key) {
@@ -138,17 +170,24 @@ final class Seats {
 
     private void send(InstanceKey key, Optional<ActorRef<Observation>> replyTo) {
         String name = clusters.clusterOf(key).orElseThrow();
-        leave(key, Optional.of(name));
-        supervisorOf(name)
-                .tell(new Supervisor.Seen(observations.getOrDefault(key, Observation.unprobed(key)), replyTo));
+        Observation seen = observations.getOrDefault(key, Observation.unprobed(key));
+        Map<String, Observation> byCluster =
+                shared.contains(key) ? views.views(seen, clusters, observations) : Map.of(name, seen);
+        leave(key, byCluster.keySet());
+        byCluster.forEach((cluster, view) -> supervisorOf(cluster)
+                .tell(new Supervisor.Seen(view, cluster.equals(name) ? replyTo : Optional.empty())));
     }
 
-    /** Takes the server away from the supervisor that has it, unless that is the one it goes to. */
-    private void leave(InstanceKey key, Optional<String> next) {
-        String former = next.isPresent() ? heldBy.put(key, next.get()) : heldBy.remove(key);
-        if (former != null && !next.equals(Optional.of(former))) {
-            supervisorOf(former).tell(new Supervisor.Left(key));
+    /** Takes the server away from the supervisors that have it, except those that it goes to. */
+    private void leave(InstanceKey key, Set<String> next) {
+        Set<String> former = heldBy.getOrDefault(key, Set.of());
+        if (former.equals(next)) {
+            return;
         }
+        heldBy.compute(key, (k, names) -> next.isEmpty() ? null : Set.copyOf(next));
+        former.stream()
+                .filter(name -> !next.contains(name))
+                .forEach(name -> supervisorOf(name).tell(new Supervisor.Left(key)));
     }
 
     private ActorRef<Supervisor.Command> supervisorOf(String name) {

@@ -13,6 +13,7 @@ import io.quorate.model.Instance;
 import io.quorate.model.InstanceKey;
 import io.quorate.model.Observation;
 import io.quorate.model.RecoveryRecord;
+import io.quorate.model.ServerStatus;
 import io.quorate.model.WriteTrial;
 import io.quorate.probing.Fleet;
 import io.quorate.recovery.run.Ended;
@@ -122,6 +123,7 @@ public final class Supervisors extends AbstractBehavior<Supervisors.Command> {
     private final Consumer<Observation> onlooker;
     private final InstantSource clock;
     private Inheritance inheritance;
+    private final MultiSourceViews views;
     private final Seats seats;
     private final SourceChanges sourceChanges = new SourceChanges();
     private final ErrantCheck errantCheck = new ErrantCheck();
@@ -150,7 +152,8 @@ public final class Supervisors extends AbstractBehavior<Supervisors.Command> {
         this.timers = timers;
         this.log = log;
         this.fleet = fleet;
-        this.seats = new Seats(context, factory, fleet);
+        this.views = new MultiSourceViews(() -> log.state().clusters(), this::withErrant);
+        this.seats = new Seats(context, factory, fleet, views);
         this.admission = new Admission(
                 log,
                 settings,
@@ -240,11 +243,26 @@ public final class Supervisors extends AbstractBehavior<Supervisors.Command> {
         followSourceChange(observation);
         List<RecoveryRecord> recoveries = log.state().recoveries().involving(key);
         Observation promoted = Promotions.heeded(sourceChanges.corrected(observation), recoveries);
-        Observation filled = withErrant(Promotions.withInheritedSemiSync(promoted, recoveries, seats.observations()));
+        Observation inheriting = Promotions.withInheritedSemiSync(promoted, recoveries, seats.observations());
+        // A multi-source replica has a set of errant transactions in each of its views instead.
+        boolean isShared = views.links(inheriting).isShared();
+        Observation filled = isShared ? inheriting : withErrant(inheriting);
         seats.place(filled, replyTo);
         filled.instance().ifPresent(instance -> admission.proposeNeighbours(instance, watched));
         // Last: whatever goes wrong there, the server is looked after.
-        onlooker.accept(observation);
+        onlooker.accept(isShared ? concernedView(observation) : observation);
+    }
+
+    /** If a recovery has left a multi-source replica behind, the channel to watch is that of the recovered cluster. */
+    private Observation concernedView(Observation seen) {
+        return log.state()
+                .recoveries()
+                .servers()
+                .of(seen.key())
+                .filter(ServerStatus::isOpen)
+                .flatMap(status -> seats.viewNextTo(seen.key(), status.primary())
+                        .or(() -> seats.viewNextTo(seen.key(), status.failed())))
+                .orElse(seen);
     }
 
     private void followSourceChange(Observation observation) {

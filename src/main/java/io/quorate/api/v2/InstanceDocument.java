@@ -111,7 +111,8 @@ public record InstanceDocument(
                 PlaceDocument.of(member.place()),
                 member.promotionRule(),
                 NotesDocument.of(member.annotations(), now),
-                instance.map(ServerDocument::of));
+                instance.map(view ->
+                        ServerDocument.of(view, member.observation().whole().orElse(view))));
     }
 
     /** The first of the heads. */

@@ -113,7 +113,8 @@ public record ServerDocument(
         }
     }
 
-    static ServerDocument of(Instance instance) {
+    /** @param whole differs from the instance for a multi-source replica, whose channels and GTIDs are all shown */
+    static ServerDocument of(Instance instance, Instance whole) {
         return new ServerDocument(
                 instance.version().flavor().displayName(),
                 instance.version().text(),
@@ -125,8 +126,9 @@ public record ServerDocument(
                 instance.binaryLog().isEnabled()
                         ? Optional.of(BinaryLogDocument.of(instance.binaryLog()))
                         : Optional.empty(),
-                GtidDocument.of(instance.gtid()),
-                instance.channels().stream().map(ChannelDocument::of).toList(),
+                GtidDocument.of(
+                        instance.gtid().errant().map(whole.gtid()::withErrant).orElse(whole.gtid())),
+                whole.channels().stream().map(ChannelDocument::of).toList(),
                 instance.semiSync().isAvailable()
                         ? Optional.of(SemiSyncDocument.of(instance.semiSync()))
                         : Optional.empty(),

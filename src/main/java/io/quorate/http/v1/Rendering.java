@@ -17,7 +17,9 @@ import java.time.Instant;
 import java.time.InstantSource;
 import java.util.Collection;
 import java.util.Comparator;
+import java.util.HashSet;
 import java.util.List;
+import java.util.Set;
 import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
@@ -147,9 +149,14 @@ public final class Rendering {
 
     public static List<Shown> select(
             Collection<ClusterView> clusters, Predicate<Shown> wanted, Comparator<Shown> order) {
+        // A multi-source replica is listed once, in its home cluster if it is wanted there.
+        Set<InstanceKey> listed = new HashSet<>();
         return clusters.stream()
                 .flatMap(cluster -> cluster.topology().members().stream().map(member -> new Shown(cluster, member)))
                 .filter(wanted)
+                .sorted(Comparator.comparing(
+                        shown -> !shown.member().observation().isHome()))
+                .filter(shown -> listed.add(shown.member().key()))
                 .sorted(order)
                 .toList();
     }

@@ -1,6 +1,7 @@
 package io.quorate.operations.run;
 
 import io.quorate.model.Annotations;
+import io.quorate.model.ClusterScope;
 import io.quorate.model.GtidState;
 import io.quorate.model.Instance;
 import io.quorate.model.InstanceKey;
@@ -40,16 +41,16 @@ public record FreshLook(ServerConnections lines, Executor blocking, InstantSourc
     /** Never fails: a server that does not answer is a member whose last probe failed. */
     public CompletionStage<Topology> at(Topology known, Collection<InstanceKey> keys) {
         Map<InstanceKey, CompletableFuture<Observation>> looks = new HashMap<>();
-        keys.forEach(key -> known.member(key).ifPresent(member -> looks.put(key, look(member))));
+        keys.forEach(key -> known.member(key).ifPresent(member -> looks.put(key, look(member, known))));
         return CompletableFuture.allOf(looks.values().toArray(CompletableFuture[]::new))
                 .thenApply(all -> renewed(known, looks));
     }
 
-    private CompletableFuture<Observation> look(Member member) {
+    private CompletableFuture<Observation> look(Member member, Topology known) {
         Instant began = clock.instant();
         return CompletableFuture.supplyAsync(() -> probe(member.key()), blocking)
                 .orTimeout(limit.toMillis(), TimeUnit.MILLISECONDS)
-                .handle((instance, failure) -> observed(member, instance, failure, began));
+                .handle((instance, failure) -> observed(member, known, instance, failure, began));
     }
 
     private Instance probe(InstanceKey key) {
@@ -61,10 +62,15 @@ public record FreshLook(ServerConnections lines, Executor blocking, InstantSourc
     }
 
     private Observation observed(
-            Member member, @Nullable Instance instance, @Nullable Throwable failure, Instant began) {
+            Member member, Topology known, @Nullable Instance instance, @Nullable Throwable failure, Instant began) {
         Instant now = clock.instant();
         if (instance != null) {
-            return member.observation().seen(withErrant(instance, member.instance()), began, now);
+            Observation seen = member.observation().seen(withErrant(instance, member.instance()), began, now);
+            return member.observation().shared().isPresent() || ClusterScope.isMultiSource(instance)
+                    ? seen.viewedAs(
+                            ClusterScope.of(known).view(seen.instance().orElseThrow()),
+                            member.observation().isHome())
+                    : seen;
         }
         if (failure != null && failure.getCause() instanceof Unanswered unanswered) {
             return member.observation().failed(unanswered.why, began, now);
@@ -79,8 +85,7 @@ public record FreshLook(ServerConnections lines, Executor blocking, InstantSourc
         GtidState fresh = seen.gtid();
         Instance marked = before.filter(Instance::usesPseudoGtid).isPresent() ? seen.withPseudoGtid(true) : seen;
         return before.flatMap(b -> b.gtid().errant())
-                .map(errant -> marked.withGtid(
-                        new GtidState(fresh.mode(), fresh.executed(), fresh.purged(), Optional.of(errant))))
+                .map(errant -> marked.withGtid(fresh.withErrant(errant)))
                 .orElse(marked);
     }
 

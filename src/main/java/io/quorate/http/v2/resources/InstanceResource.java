@@ -18,8 +18,10 @@ import io.quorate.service.FleetLookup;
 import java.time.Instant;
 import java.util.Collection;
 import java.util.Comparator;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
@@ -61,17 +63,21 @@ final class InstanceResource {
         return list(call, settings, fleet.now(), clusters, new InstanceFilter(settings, fleet.now()).of(call));
     }
 
-    /** The wanted servers of those clusters, part by part; a server on its way between two clusters is shown once. */
+    /** The wanted servers of those clusters, part by part; a server that is in several of them is shown once. */
     static Reply list(
             Call call,
             Settings settings,
             Instant now,
             Collection<ClusterView> clusters,
             Predicate<FleetLookup.Found> wanted) {
+        Set<InstanceKey> listed = new HashSet<>();
         List<FleetLookup.Found> found = clusters.stream()
                 .flatMap(InstanceResource::members)
                 .filter(wanted)
-                .sorted(Comparator.comparing(one -> one.member().key()))
+                .sorted(Comparator.comparing(
+                                (FleetLookup.Found one) -> one.member().key())
+                        .thenComparing(one -> !one.member().observation().isHome()))
+                .filter(one -> listed.add(one.member().key()))
                 .toList();
         return Paging.page(
                 call,

@@ -1,6 +1,7 @@
 package io.quorate.recovery.plan.relocation;
 
 import io.quorate.model.Blockage;
+import io.quorate.model.ClusterScope;
 import io.quorate.model.Instance;
 import io.quorate.model.InstanceKey;
 import io.quorate.model.Member;
@@ -66,6 +67,9 @@ record Siblings(List<InstanceKey> near, List<InstanceKey> far, Map<InstanceKey, 
         Optional<Instance> instance = sibling.instance().filter(i -> sibling.isLastCheckValid());
         if (instance.isEmpty()) {
             return Optional.of("it is unreachable");
+        }
+        if (ClusterScope.isMultiSource(instance.get())) {
+            return Optional.of("it is a multi-source replica, and would pass on the transactions of its other sources");
         }
         if (sibling.promotionRule() == PromotionRule.MUST_NOT) {
             return Optional.of("its promotion rule is must_not");

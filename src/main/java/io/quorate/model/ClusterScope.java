@@ -1,0 +1,244 @@
+package io.quorate.model;
+
+import io.quorate.model.gtid.GtidSet;
+import io.quorate.model.gtid.GtidSource;
+import io.quorate.model.gtid.MariaDbGtid;
+import io.quorate.model.gtid.MariaDbGtidSet;
+import io.quorate.model.gtid.OracleGtidSet;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.Deque;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.UUID;
+import java.util.function.Function;
+
+/**
+ * One cluster's view of a multi-source replica: the cluster's channel comes first, so that {@link Instance#channel()}
+ * returns it, and the GTID sets name only the cluster's transactions. Immutable.
+ *
+ * <p>The cluster's transactions are those of the server UUIDs (MySQL) or GTID domains (MariaDB) that its other servers
+ * know. A view is for comparisons: its GTID set must never be written to a server.
+ */
+public final class ClusterScope {
+
+    private static final String GROUP_CHANNELS = "group_replication_";
+
+    private final Set<InstanceKey> members;
+
+    /** The channel that placed each member in the cluster when it was last observed. */
+    private final Map<InstanceKey, String> channelNames;
+
+    private final Set<UUID> uuids = new HashSet<>();
+    private final Set<Long> domains = new HashSet<>();
+    private final Set<Long> serverIds = new HashSet<>();
+
+    private ClusterScope(
+            Collection<InstanceKey> members, Map<InstanceKey, String> channelNames, Collection<Instance> writers) {
+        this.members = Set.copyOf(members);
+        this.channelNames = channelNames;
+        for (Instance writer : writers) {
+            GtidSource.parseUuid(writer.serverUuid()).ifPresent(uuids::add);
+            serverIds.add(writer.serverId());
+            writer.gtid().executed().ifPresent(this::addWriters);
+        }
+    }
+
+    /**
+     * @param members a channel belongs to the cluster if its source is one of these
+     * @param writers servers that hold only this cluster's transactions
+     */
+    public static ClusterScope of(Collection<InstanceKey> members, Collection<Instance> writers) {
+        return new ClusterScope(members, Map.of(), writers);
+    }
+
+    public static ClusterScope of(Topology cluster) {
+        List<Instance> writers = new ArrayList<>();
+        Set<InstanceKey> walked = new HashSet<>();
+        Deque<Member> left = new ArrayDeque<>(cluster.heads());
+        while (!left.isEmpty()) {
+            Member member = left.pop();
+            // The replicas of a multi-source replica hold the other clusters' transactions too.
+            boolean isMixed =
+                    member.depth() > 0 && member.observation().shared().isPresent();
+            if (!isMixed && walked.add(member.key())) {
+                member.instance().ifPresent(writers::add);
+                left.addAll(cluster.replicasOf(member.key()));
+            }
+        }
+        Map<InstanceKey, String> names = new HashMap<>();
+        cluster.members()
+                .forEach(member -> member.instance()
+                        .flatMap(Instance::channel)
+                        .ifPresent(channel -> names.put(member.key(), channel.name())));
+        return new ClusterScope(cluster.members().stream().map(Member::key).toList(), names, writers);
+    }
+
+    private void addWriters(GtidSet set) {
+        if (set instanceof OracleGtidSet oracle) {
+            uuids.addAll(oracle.sourceUuids());
+        } else if (set instanceof MariaDbGtidSet mariaDb) {
+            domains.addAll(mariaDb.domainIds());
+            mariaDb.heads().forEach(gtid -> serverIds.add(gtid.server()));
+        }
+    }
+
+    /** Whether the server has several asynchronous channels with a source. A group secondary follows its group instead. */
+    public static boolean isMultiSource(Instance server) {
+        return server.channels().size() > 1
+                && !server.isGroupSecondary()
+                && withSource(server.channels()).size() > 1;
+    }
+
+    /** The asynchronous channels that have a source, detached or not. */
+    public static List<ReplicationChannel> withSource(List<ReplicationChannel> channels) {
+        return channels.stream()
+                .filter(channel -> channel.source().reattached().isValid())
+                .filter(channel -> !channel.name().startsWith(GROUP_CHANNELS))
+                .toList();
+    }
+
+    /**
+     * The clusters in which an operation on these servers takes place. A multi-source replica is taken in the cluster of
+     * another named server if it belongs to that one, so a destination selects the channel to move.
+     *
+     * @param home gives the cluster in which look-ups by key find a server
+     */
+    public static List<Topology> clustersOf(List<InstanceKey> named, Function<InstanceKey, Optional<Topology>> home) {
+        List<Topology> ofSingleSource = named.stream()
+                .flatMap(key -> home.apply(key).filter(cluster -> !isShared(key, cluster)).stream())
+                .toList();
+        return named.stream()
+                .flatMap(
+                        key -> ofSingleSource.stream()
+                                .filter(cluster -> isShared(key, cluster))
+                                .findFirst()
+                                .or(() -> home.apply(key))
+                                .stream())
+                .toList();
+    }
+
+    private static boolean isShared(InstanceKey key, Topology cluster) {
+        return cluster.member(key)
+                .flatMap(member -> member.observation().shared())
+                .isPresent();
+    }
+
+    /**
+     * The part of a multi-source replica's set that has the same writers as another server's set. It is the whole set if
+     * they have no writer in common, so that an unrelated server never seems to contain it.
+     */
+    public static GtidSet comparableWith(GtidSet mixed, GtidSet other) {
+        ClusterScope scope = of(List.of(), List.of());
+        scope.addWriters(other);
+        GtidSet common = scope.restrict(mixed, scope.uuids);
+        return common.isEmpty() ? mixed : common;
+    }
+
+    /** The channel that belongs to this cluster; empty for the cluster's primary. */
+    public Optional<ReplicationChannel> channelOf(InstanceKey server, List<ReplicationChannel> channels) {
+        List<ReplicationChannel> candidates = withSource(channels);
+        return candidates.stream()
+                .filter(channel -> channel.name().equals(channelNames.get(server)))
+                .findFirst()
+                .or(() -> candidates.stream()
+                        .filter(channel -> members.contains(channel.source().reattached()))
+                        .findFirst());
+    }
+
+    /** The server as this cluster sees it. Without a channel in this cluster it has none, and keeps all its GTIDs. */
+    public Instance view(Instance whole) {
+        return channelOf(whole.key(), whole.channels())
+                .map(channel -> view(whole, channel))
+                .orElseGet(() -> whole.withChannels(List.of()).withLag(ReplicationLag.UNKNOWN));
+    }
+
+    /** The server as the cluster of this channel sees it. */
+    public Instance view(Instance whole, ReplicationChannel channel) {
+        List<ReplicationChannel> channels = new ArrayList<>(List.of(restrict(channel)));
+        whole.channels().stream()
+                .filter(other -> !other.name().equals(channel.name()))
+                .forEach(channels::add);
+        // ReplicationLagQuery gives one value per server, which is taken to be that of the first channel.
+        boolean isFirst = whole.channel().filter(channel::equals).isPresent();
+        GtidState gtid = whole.gtid();
+        Optional<GtidSet> executed = gtid.executed().flatMap(set -> executed(whole, channel, set));
+        return whole.withChannels(channels)
+                .withLag(isFirst ? whole.lag() : channel.lag())
+                .withGtid(new GtidState(
+                        gtid.mode(),
+                        executed,
+                        gtid.purged(),
+                        gtid.errant(),
+                        gtid.logStart(),
+                        gtid.binlogState().map(set -> restrict(set, uuids))));
+    }
+
+    /** MariaDB's {@code Gtid_IO_Pos} starts from {@code gtid_slave_pos}, and so names the domains of all channels. */
+    public ReplicationChannel restrict(ReplicationChannel channel) {
+        if (!(channel.retrievedGtids().orElse(null) instanceof MariaDbGtidSet received)) {
+            return channel;
+        }
+        return new ReplicationChannel(
+                channel.name(),
+                channel.source(),
+                channel.sourceUuid(),
+                channel.user(),
+                channel.ioThread(),
+                channel.sqlThread(),
+                channel.ioError(),
+                channel.sqlError(),
+                channel.readCoordinates(),
+                channel.executedCoordinates(),
+                channel.relayCoordinates(),
+                Optional.of(restrict(received, uuids)),
+                channel.gtidMode(),
+                channel.lag(),
+                channel.configuredDelay(),
+                channel.isFiltered(),
+                channel.security());
+    }
+
+    /** What the server executed of this cluster's transactions and of its own; empty if its GTIDs cannot tell. */
+    public Optional<GtidSet> executed(Instance server, ReplicationChannel channel, GtidSet all) {
+        if (all instanceof MariaDbGtidSet state && isAmbiguous(server, channel, state)) {
+            return Optional.empty();
+        }
+        Set<UUID> writers = new HashSet<>(uuids);
+        GtidSource.parseUuid(server.serverUuid()).ifPresent(writers::add);
+        GtidSource.parseUuid(channel.sourceUuid()).ifPresent(writers::add);
+        if (channel.retrievedGtids().orElse(null) instanceof OracleGtidSet received) {
+            writers.addAll(received.sourceUuids());
+        }
+        return Optional.of(restrict(all, writers));
+    }
+
+    /**
+     * MariaDB keeps one position per domain for all channels. If two clusters write in one domain, which works with
+     * binlog coordinates, that position may be the other cluster's, and repointing by GTID would skip or repeat
+     * transactions.
+     */
+    private boolean isAmbiguous(Instance server, ReplicationChannel channel, MariaDbGtidSet state) {
+        if (domains.isEmpty()) {
+            return true;
+        }
+        List<MariaDbGtid> checked = (channel.usesGtid() ? state.position() : state).heads();
+        boolean hasUnknownWriter = checked.stream()
+                .filter(gtid -> domains.contains(gtid.domain()))
+                .anyMatch(gtid -> gtid.server() != server.serverId() && !serverIds.contains(gtid.server()));
+        return hasUnknownWriter || (!channel.usesGtid() && domains.containsAll(state.domainIds()));
+    }
+
+    private GtidSet restrict(GtidSet set, Set<UUID> writers) {
+        return set.fold(
+                oracle -> oracle.onlyUuids(writers),
+                mariaDb -> MariaDbGtidSet.of(mariaDb.heads().stream()
+                        .filter(gtid -> domains.contains(gtid.domain()))
+                        .toList()));
+    }
+}

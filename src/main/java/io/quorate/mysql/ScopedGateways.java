@@ -1,0 +1,91 @@
+package io.quorate.mysql;
+
+import io.quorate.model.ClusterScope;
+import io.quorate.model.Instance;
+import io.quorate.model.InstanceKey;
+import io.quorate.model.Member;
+import io.quorate.model.Topology;
+import java.lang.reflect.InvocationTargetException;
+import java.lang.reflect.Method;
+import java.lang.reflect.Proxy;
+import java.time.Duration;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Gateways for the recovery of one cluster. Probes of a multi-source replica give that cluster's {@link ClusterScope view},
+ * and its status has only that cluster's channel and transactions. All other calls and servers pass through.
+ */
+public final class ScopedGateways implements ServerGateways {
+
+    private final ServerGateways all;
+    private final Topology cluster;
+    private final ClusterScope scope;
+
+    private ScopedGateways(ServerGateways all, Topology cluster) {
+        this.all = all;
+        this.cluster = cluster;
+        this.scope = ClusterScope.of(cluster);
+    }
+
+    /** Returns the given gateways if the cluster has no multi-source replica. */
+    public static ServerGateways of(ServerGateways all, Topology cluster) {
+        return cluster.members().stream().anyMatch(ScopedGateways::isShared) ? new ScopedGateways(all, cluster) : all;
+    }
+
+    private static boolean isShared(Member member) {
+        return member.observation().shared().isPresent();
+    }
+
+    @Override
+    public ServerGateway forProbing(InstanceKey key) {
+        return scoped(key, all.forProbing(key));
+    }
+
+    @Override
+    public ServerGateway forOperations(InstanceKey key) {
+        return scoped(key, all.forOperations(key));
+    }
+
+    @Override
+    public ServerGateway forLooking(InstanceKey key, Duration limit) {
+        return scoped(key, all.forLooking(key, limit));
+    }
+
+    @Override
+    public boolean isUnresolved(InstanceKey key) {
+        return all.isUnresolved(key);
+    }
+
+    private ServerGateway scoped(InstanceKey key, ServerGateway gateway) {
+        return cluster.member(key)
+                .filter(ScopedGateways::isShared)
+                .flatMap(Member::instance)
+                .map(server -> (ServerGateway) Proxy.newProxyInstance(
+                        ServerGateway.class.getClassLoader(),
+                        new Class<?>[] {ServerGateway.class},
+                        (proxy, method, arguments) -> call(server, gateway, method, arguments)))
+                .orElse(gateway);
+    }
+
+    private @Nullable Object call(Instance server, ServerGateway gateway, Method method, Object @Nullable [] arguments)
+            throws Throwable {
+        try {
+            Object result = method.invoke(gateway, arguments);
+            if (result instanceof Instance probed) {
+                return scope.view(probed);
+            }
+            return result instanceof ReplicationStatus status ? restrict(server, status) : result;
+        } catch (InvocationTargetException e) {
+            throw e.getTargetException();
+        }
+    }
+
+    private ReplicationStatus restrict(Instance server, ReplicationStatus status) {
+        return scope.channelOf(server.key(), status.channels())
+                .map(channel -> status.with(
+                        List.of(scope.restrict(channel)),
+                        status.executed().flatMap(set -> scope.executed(server, channel, set))))
+                .orElseGet(() -> status.with(List.of(), status.executed()));
+    }
+}
