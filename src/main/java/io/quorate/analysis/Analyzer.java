@@ -85,6 +85,7 @@ public final class Analyzer {
                 || facts.isFailingToConnect()
                 || facts.isOutOfConnections()
                 || facts.isWritableReplica()
+                || facts.awaitsSemiSyncAsReplica()
                 || facts.isOneOfSeveralWriters()
                 || facts.standstill().isPresent();
     }

@@ -120,6 +120,14 @@ public enum DiagnosisCode {
             "reachable and writable, but commits nothing: its disk is full or stalled, or a session holds"
                     + " a lock (only with `WriteProbeSeconds`; replaced only if `ReplacePrimaryThatCannotWrite`)"),
 
+    PRIMARY_ROLE_NOT_RESTORED(
+            "MasterRoleNotRestored",
+            CRITICAL,
+            Subject.PRIMARY,
+            RECOVER_ON_SIGHT,
+            RecoveryKind.WRITABILITY,
+            "writable after a restart, but without the semi-sync settings or the event scheduler that it had"
+                    + " (restored only if `RecoverNonWriteableMaster`)"),
     PRIMARY_SINGLE_REPLICA_NOT_REPLICATING(
             "MasterSingleReplicaNotReplicating",
             WARNING,
@@ -251,13 +259,21 @@ public enum DiagnosisCode {
             SHOW,
             null,
             "a replica of the primary that cannot connect to it"),
+    REPLICA_AWAITS_SEMI_SYNC(
+            "ReplicaWaitsForSemiSync",
+            WARNING,
+            Subject.REPLICA,
+            SHOW,
+            null,
+            "a replica with source-side semi-sync enabled and too few semi-synchronous replicas of its own:"
+                    + " its applier waits for acknowledgements"),
     STUCK_REPLICA(
             "StuckReplica",
             WARNING,
             Subject.REPLICA,
             DETECT,
             null,
-            "a replica with running threads and pending work that has made no progress for" + " `StuckReplicaSeconds`"),
+            "a replica that has a backlog, or whose source has moved on, and that has made no progress for `StuckReplicaSeconds`"),
     REFUSES_CLIENTS(
             "RefusesClients",
             WARNING,

@@ -97,7 +97,7 @@ final class Emergencies {
         return actions;
     }
 
-    /** Without it, the evidence would come with the replicas' own retry, up to a minute later. */
+    /** Without it, the evidence would come with the replicas' own retry, up to a minute later, or never. */
     private static Optional<EmergencyAction> retryOfUnconfirmed(Facts facts) {
         boolean isRefused = facts.failure()
                 .filter(f -> f.kind() == ProbeFailure.Kind.REFUSED)
@@ -109,7 +109,8 @@ final class Emergencies {
                                         .map(Witness::testimony)
                                         .noneMatch(t -> t.isContrary() || t.isUndecided())));
         List<InstanceKey> targets = facts.witnesses().stream()
-                .filter(w -> w.testimony() == Testimony.UNCONFIRMED_ERROR && Witness.canRetryNow(w.replica()))
+                .filter(w -> w.testimony() == Testimony.UNCONFIRMED_ERROR || w.testimony() == Testimony.GAVE_UP)
+                .filter(w -> Witness.canRetryNow(w.replica()))
                 .map(Witness::key)
                 .toList();
         return isNeeded && !targets.isEmpty()

@@ -7,9 +7,11 @@ import io.quorate.model.Instance;
 import io.quorate.model.InstanceKey;
 import io.quorate.model.Member;
 import io.quorate.model.Observation;
+import io.quorate.model.PrimaryRole;
 import io.quorate.model.ProbeFailure;
 import io.quorate.model.ReplicationChannel;
 import io.quorate.model.SemiSync;
+import io.quorate.model.ThreadState;
 import io.quorate.model.Topology;
 import java.time.Duration;
 import java.time.Instant;
@@ -297,7 +299,27 @@ public final class Facts {
         return member.instance().map(Instance::hindrances).orElse(Hindrances.NONE);
     }
 
-    /** How it is known that it is a replica that does not move, though its threads run and there is something to do. */
+    /** What a restarted primary lacks of the role that it had, one clause each. */
+    List<String> missingRole() {
+        return PrimaryRole.toRestore(member)
+                .flatMap(role -> member.instance().map(role::missingFrom))
+                .orElse(List.of());
+    }
+
+    boolean awaitsSemiSyncAsReplica() {
+        return isValid()
+                && member.instance().filter(SemiSyncWait::blocksApplier).isPresent();
+    }
+
+    /** Whether a replication thread is stopped and neither thread has an error, as after {@code STOP REPLICA}. */
+    boolean isPaused() {
+        return channelOf(member)
+                .filter(c -> c.ioThread() == ThreadState.STOPPED || c.sqlThread() == ThreadState.STOPPED)
+                .filter(c -> !c.ioError().isPresent() && !c.sqlError().isPresent())
+                .isPresent();
+    }
+
+    /** The evidence that it is a replica with pending work that makes no progress. */
     Optional<Evidence> standstill() {
         Duration span = settings.stuckAfter();
         return isValid() && !span.isZero() ? memory.standstill(member, span) : Optional.empty();
@@ -307,7 +329,7 @@ public final class Facts {
     boolean receivesNothing() {
         return member.instance()
                 .flatMap(Instance::channel)
-                .filter(ReplicationChannel::isSqlThreadUpToDate)
+                .filter(channel -> channel.isReplicating() && channel.isSqlThreadUpToDate())
                 .isPresent();
     }
 

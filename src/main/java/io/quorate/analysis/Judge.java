@@ -41,6 +41,9 @@ final class Judge {
         if (code == DiagnosisCode.NO_WRITABLE_PRIMARY && !facts.otherWriters().isEmpty()) {
             return Actionability.detectionOnly("The cluster already has a writable primary: " + facts.otherWriters());
         }
+        if (code == DiagnosisCode.STUCK_REPLICA && facts.isPaused()) {
+            return Actionability.none("Replication was stopped manually; start-replica resumes it");
+        }
         return switch (code.handling()) {
             case SHOW -> Actionability.none("This diagnosis has no automatic recovery");
             case DETECT ->

@@ -3,10 +3,13 @@ package io.quorate.analysis;
 import static io.quorate.analysis.DiagnosisCode.*;
 import static io.quorate.analysis.DiagnosisCode.MULTIPLE_WRITABLE_PRIMARIES;
 import static io.quorate.analysis.DiagnosisCode.PRIMARY_IDENTITY_CHANGED;
+import static io.quorate.analysis.DiagnosisCode.PRIMARY_ROLE_NOT_RESTORED;
+import static io.quorate.analysis.DiagnosisCode.REPLICA_AWAITS_SEMI_SYNC;
 import static io.quorate.analysis.DiagnosisCode.WRITABLE_REPLICA;
 import static io.quorate.analysis.Rule.rule;
 
 import io.quorate.model.Amount;
+import io.quorate.model.PrimaryRole;
 import java.util.EnumSet;
 import java.util.List;
 import java.util.Set;
@@ -41,6 +44,7 @@ final class Rules {
     private static final Set<DiagnosisCode> OWN_LINK = EnumSet.of(
             BINLOG_SERVER_FAILING_TO_CONNECT_TO_SOURCE,
             FIRST_TIER_REPLICA_FAILING_TO_CONNECT_TO_PRIMARY,
+            REPLICA_AWAITS_SEMI_SYNC,
             STUCK_REPLICA);
 
     /** All rows, in order. */
@@ -88,6 +92,7 @@ final class Rules {
                                         + " data, or replace it with force-master-failover"),
                 rule(MULTIPLE_WRITABLE_PRIMARIES)
                         .before(aboutLinks)
+                        .before(PRIMARY_ROLE_NOT_RESTORED)
                         .when(Rules::isReportedAsOneOfSeveralWriters)
                         .says(f -> "The cluster has other writable primaries: " + f.otherWriters()
                                 + "; set all but one read-only"),
@@ -190,6 +195,16 @@ final class Rules {
                                 && f.isReadOnly()
                                 && someReplicate(f)))
                         .says("The primary is read-only"),
+                rule(PRIMARY_ROLE_NOT_RESTORED)
+                        .before(others)
+                        .when(primary(f -> f.isValid()
+                                && !f.isReadOnly()
+                                && someReplicate(f)
+                                && !f.missingRole().isEmpty()))
+                        .says(f -> "The primary has restarted and accepts writes, but "
+                                + String.join(" and ", f.missingRole())
+                                + "; set-writeable restores that, and removing the tag " + PrimaryRole.TAG
+                                + " accepts it"),
                 rule(PRIMARY_SINGLE_REPLICA_NOT_REPLICATING)
                         .before(others)
                         .when(primary(f -> f.isValid() && hasOneReplica(f) && allAnswer(f) && noneReplicates(f)))
@@ -311,10 +326,17 @@ final class Rules {
                         .says("The server is reachable but has refused clients: too many connections"),
                 rule(STUCK_REPLICA)
                         .before(REFUSES_CLIENTS)
-                        .when(single(f -> f.standstill().isPresent()))
-                        .says("A replica makes no progress although its threads are running"),
+                        .when(single(f -> f.standstill().isPresent() && !(f.isPaused() && f.isWritableReplica())))
+                        .says(f -> f.isPaused()
+                                ? "A replica makes no progress: a replication thread was stopped"
+                                : "A replica makes no progress"),
+                rule(REPLICA_AWAITS_SEMI_SYNC)
+                        .before(STUCK_REPLICA)
+                        .when(single(Facts::awaitsSemiSyncAsReplica))
+                        .says(f -> "A replica's applier waits for semi-sync acknowledgements: " + semiSyncNumbers(f)
+                                + "; disable-semi-sync-master releases it"),
                 rule(FIRST_TIER_REPLICA_FAILING_TO_CONNECT_TO_PRIMARY)
-                        .before(STUCK_REPLICA, REFUSES_CLIENTS)
+                        .before(REPLICA_AWAITS_SEMI_SYNC, STUCK_REPLICA, REFUSES_CLIENTS)
                         .when(single(f -> f.depth() == 1 && f.isFailingToConnect()))
                         .says("A replica of the primary cannot connect to it"));
     }

@@ -5,22 +5,24 @@ import io.quorate.model.Instance;
 import io.quorate.model.InstanceKey;
 import io.quorate.model.Member;
 import io.quorate.model.ReplicationChannel;
+import io.quorate.model.ReplicationError;
+import io.quorate.model.ThreadState;
 import io.quorate.model.Topology;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
 import java.util.HashMap;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
+import org.jspecify.annotations.Nullable;
 
 /**
- * Replicas whose threads both run and that do not move although there is something to do. Immutable.
+ * Replicas that make no progress although work is pending, whatever the states of their threads. Immutable.
  *
  * <ul>
- *   <li>One that has received more than it has executed stands still while its threads wait for a lock or for space on
- *       the disk. A long transaction, or a delay that somebody asked for, is no standstill: those threads wait for neither.
- *   <li>One that has executed all it received stands still when its source has gone on writing since. An idle source does
- *       not.
+ *   <li>The applier stands still when the replica has received more than it has executed. A configured delay is allowed for.
+ *   <li>The receiver stands still when the source has written more. An idle source is no fault.
  * </ul>
  *
  * <p>Time is counted between good probes of the replica.
@@ -38,34 +40,28 @@ final class Standstills {
     /**
      * Where a replica was found.
      *
-     * @param at how far it has executed, or received
-     * @param sourceAt where its source was when it was first found there; {@link BinlogCoordinates#NONE} for one that does
-     *     not execute
-     * @param since when there was first something to do; empty while there was not
-     * @param waitsFor in the server's words; empty for one that does not receive
+     * @param backlogSince when it was first found at {@code executed} with a backlog; null while it has none
+     * @param sourceAt where its source was when the replica was first found at {@code read}
+     * @param behindSince when its source was first known to be beyond {@code read}; null while it is not
      */
-    private record Mark(BinlogCoordinates at, BinlogCoordinates sourceAt, Optional<Instant> since, String waitsFor) {
-
-        boolean isSamePlace(Mark other) {
-            return at.equals(other.at) && waitsFor.isEmpty() == other.waitsFor.isEmpty();
-        }
-    }
+    private record Mark(
+            BinlogCoordinates executed,
+            @Nullable Instant backlogSince,
+            BinlogCoordinates read,
+            BinlogCoordinates sourceAt,
+            @Nullable Instant behindSince) {}
 
     /** As of these observations; itself when nothing has changed. Most observations are of one server. */
     Standstills after(Topology topology) {
         Map<InstanceKey, Mark> next = marks;
         int kept = 0;
         for (Member member : topology.members()) {
-            Optional<Mark> before = Optional.ofNullable(marks.get(member.key()));
-            Optional<Mark> now = next(member, topology, before);
-            kept += now.isPresent() ? 1 : 0;
-            if (!now.equals(before)) {
+            Mark before = marks.get(member.key());
+            Mark now = member.isLastCheckValid() ? mark(member, topology, before) : before;
+            kept += now != null ? 1 : 0;
+            if (now == null ? before != null : !now.equals(before)) {
                 next = next == marks ? new HashMap<>(marks) : next;
-                if (now.isPresent()) {
-                    next.put(member.key(), now.get());
-                } else {
-                    next.remove(member.key());
-                }
+                next.compute(member.key(), (key, old) -> now);
             }
         }
         if (kept < next.size()) {
@@ -75,56 +71,89 @@ final class Standstills {
         return next == marks ? this : new Standstills(next);
     }
 
-    private static Optional<Mark> next(Member member, Topology topology, Optional<Mark> known) {
-        if (!member.isReplicating()) {
-            return Optional.empty();
+    private static @Nullable Mark mark(Member replica, Topology topology, @Nullable Mark known) {
+        ReplicationChannel channel =
+                replica.instance().flatMap(Instance::channel).orElse(null);
+        if (channel == null || channel.source().isDetached()) {
+            return null;
         }
-        return member.isLastCheckValid() ? mark(member, topology, known) : known;
-    }
-
-    private static Optional<Mark> mark(Member replica, Topology topology, Optional<Mark> known) {
-        Instance instance = replica.instance().orElseThrow();
-        ReplicationChannel channel = instance.channel().orElseThrow();
-        Optional<Instant> seen = replica.observation().lastSeen();
+        Instant seen = replica.observation().lastSeen().orElse(null);
+        BinlogCoordinates executed = channel.executedCoordinates();
+        BinlogCoordinates read = channel.readCoordinates();
+        Instant backlogSince = null;
         if (!channel.isSqlThreadUpToDate()) {
-            Mark found = new Mark(
-                    channel.executedCoordinates(),
-                    BinlogCoordinates.NONE,
-                    seen,
-                    instance.hindrances().appliersWaitFor());
-            return found.waitsFor().isEmpty()
-                    ? Optional.empty()
-                    : known.filter(found::isSamePlace).or(() -> Optional.of(found));
+            boolean isUnmoved = known != null && known.executed().equals(executed);
+            backlogSince = known != null && isUnmoved && known.backlogSince() != null ? known.backlogSince() : seen;
         }
         BinlogCoordinates source = topology.sourceOf(replica.key())
                 .flatMap(Member::instance)
                 .map(i -> i.binaryLog().coordinates())
                 .orElse(BinlogCoordinates.NONE);
-        Mark found = new Mark(channel.readCoordinates(), source, Optional.empty(), "");
-        return known.filter(found::isSamePlace)
-                .map(before -> before.since().isEmpty() && source.follows(before.sourceAt())
-                        ? new Mark(before.at(), before.sourceAt(), seen, "")
-                        : before)
-                .or(() -> Optional.of(found));
+        boolean isDisconnectedAndBehind = !channel.ioThread().isRunning() && source.follows(read);
+        if (known == null || !known.read().equals(read) || known.sourceAt().isEmpty()) {
+            return new Mark(executed, backlogSince, read, source, isDisconnectedAndBehind ? seen : null);
+        }
+        Instant behindSince = known.behindSince();
+        if (behindSince == null && (isDisconnectedAndBehind || source.follows(known.sourceAt()))) {
+            behindSince = seen;
+        }
+        return new Mark(executed, backlogSince, read, known.sourceAt(), behindSince);
     }
 
     /** What is known of the replica if it has stood still for so long; empty when it has not. */
     Optional<Evidence> lasting(Member replica, Duration span) {
         Mark mark = marks.get(replica.key());
-        Optional<Instant> seen = replica.observation().lastSeen();
-        if (mark == null || mark.since().isEmpty() || seen.isEmpty()) {
+        Instant seen = replica.observation().lastSeen().orElse(null);
+        Instance server = replica.instance().orElse(null);
+        ReplicationChannel channel = server == null ? null : server.channel().orElse(null);
+        if (mark == null || seen == null || server == null || channel == null) {
             return Optional.empty();
         }
-        Instant since = mark.since().get();
-        return since.plus(span).isAfter(seen.get())
-                ? Optional.empty()
-                : Optional.of(new Evidence(replica.key(), seen.get(), sentence(mark, since)));
+        Instant backlogSince = mark.backlogSince();
+        if (backlogSince != null && isApplierOverdue(server, channel, Duration.between(backlogSince, seen), span)) {
+            // With parallel replication the channel shows only the coordinator's state.
+            String waitsFor = server.hindrances().appliersWaitFor();
+            String state = waitsFor.isEmpty() ? channel.sqlState() : waitsFor;
+            return Optional.of(new Evidence(
+                    replica.key(),
+                    seen,
+                    "has executed nothing" + since(backlogSince) + ", though it has received more: "
+                            + thread("SQL", channel.sqlThread(), state, channel.sqlError())));
+        }
+        Instant behindSince = mark.behindSince();
+        if (behindSince != null && !behindSince.plus(span).isAfter(seen)) {
+            return Optional.of(new Evidence(
+                    replica.key(),
+                    seen,
+                    "has received nothing" + since(behindSince) + ", though its source has written: "
+                            + thread("I/O", channel.ioThread(), channel.ioState(), channel.ioError())));
+        }
+        return Optional.empty();
     }
 
-    private static String sentence(Mark mark, Instant since) {
-        String when = " since " + since.truncatedTo(ChronoUnit.MILLIS);
-        return mark.waitsFor().isEmpty()
-                ? "has received nothing" + when + ", though its source has written and both threads run"
-                : "has executed nothing" + when + ", though it has received more: " + mark.waitsFor();
+    private static boolean isApplierOverdue(
+            Instance server, ReplicationChannel channel, Duration unmoved, Duration span) {
+        if (unmoved.compareTo(span) < 0) {
+            return false;
+        }
+        if (!channel.sqlThread().isRunning()
+                || !server.hindrances().appliersWaitFor().isEmpty()) {
+            return true;
+        }
+        // The coordinates also differ when the rest of the relay log is an incomplete transaction, or holds none.
+        boolean hasAppliedAll = channel.retrievedGtids()
+                .flatMap(received -> server.gtid().executed().filter(all -> all.contains(received)))
+                .isPresent();
+        return !hasAppliedAll && unmoved.compareTo(span.plus(channel.configuredDelay())) >= 0;
+    }
+
+    private static String since(Instant moment) {
+        return " since " + moment.truncatedTo(ChronoUnit.MILLIS);
+    }
+
+    private static String thread(String name, ThreadState thread, String state, ReplicationError error) {
+        return "the " + name + " thread is " + thread.name().toLowerCase(Locale.ROOT)
+                + (state.isEmpty() ? "" : " (" + state + ")")
+                + (error.isPresent() ? " with error " + error : "");
     }
 }

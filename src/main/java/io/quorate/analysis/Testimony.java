@@ -23,6 +23,8 @@ public enum Testimony {
     STALE(false, "not probed since the failure"),
     /** Its connection error may predate the failure or have another cause. No evidence until it has tried again. */
     UNCONFIRMED_ERROR(false, "waiting to retry after an unconfirmed error"),
+    /** The same, but its I/O thread has stopped and will not try again unless it is started. */
+    GAVE_UP(false, "stopped retrying after an unconfirmed error"),
     /** Somebody stopped it. It says nothing about its source. */
     STOPPED(false, "stopped manually"),
     /** It does not fetch because of an error of another kind. It says nothing about whether its source lives. */

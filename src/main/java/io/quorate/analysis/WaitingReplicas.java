@@ -1,6 +1,8 @@
 package io.quorate.analysis;
 
+import io.quorate.model.Instance;
 import io.quorate.model.Member;
+import io.quorate.model.Restarts;
 import io.quorate.model.Topology;
 import java.time.Duration;
 import java.time.Instant;
@@ -9,8 +11,8 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Finds replicas that a stall or a forced reconnect left waiting out their connect retry although their source is back. A
- * semi-sync primary commits nothing in that time. Probes alone identify them, so a new leader finds them too.
+ * Finds replicas that wait out their connect retry, or have given up, although their source is back from a stall or a
+ * restart. A semi-sync primary commits nothing in that time. Probes alone identify them, so a new leader finds them too.
  */
 public final class WaitingReplicas {
 
@@ -19,43 +21,74 @@ public final class WaitingReplicas {
     /** A replica that cannot connect within this time of its source's return has a problem of its own. */
     private static final Duration RETRY_FOR = Duration.ofSeconds(15);
 
+    /** The default of {@code SOURCE_CONNECT_RETRY}: after this time a waiting replica has tried by itself. */
+    private static final Duration CONNECT_RETRY = Duration.ofSeconds(60);
+
     private WaitingReplicas() {}
 
     /** One reconnect for each such replica. */
     public static List<EmergencyAction> of(Topology topology, AnalysisMemory memory, Instant now) {
         List<EmergencyAction> actions = new ArrayList<>();
-        memory.sources()
-                .outages()
-                .forEach((key, outages) -> topology.member(key)
-                        .filter(source -> source.isLastCheckValid()
-                                && now.isBefore(outages.backAt().plus(RETRY_FOR))
-                                && !memory.sources().identities().changed().contains(key))
-                        .ifPresent(source -> topology.replicasOf(key).stream()
-                                .filter(replica -> isLeftWaiting(replica, source, outages, memory, now))
-                                .forEach(replica -> actions.add(new EmergencyAction(
+        for (Member replica : topology.members()) {
+            if (replica.isLastCheckValid() && !replica.isReplicating() && Witness.canRetryNow(replica)) {
+                topology.sourceOf(replica.key())
+                        .filter(Member::isLastCheckValid)
+                        .filter(source ->
+                                !memory.sources().identities().changed().contains(source.key()))
+                        .flatMap(source -> interval(replica, source, memory, now)
+                                .map(every -> new EmergencyAction(
                                         EmergencyAction.Kind.RESTART_REPLICA_IO_THREADS,
                                         List.of(replica.key()),
-                                        key,
-                                        RETRY_EVERY,
-                                        key + " is reachable again")))));
+                                        source.key(),
+                                        every,
+                                        source.key() + " is reachable again")))
+                        .ifPresent(actions::add);
+            }
+        }
         return actions;
     }
 
-    private static boolean isLeftWaiting(
-            Member replica, Member source, Outages outages, AnalysisMemory memory, Instant now) {
-        if (!replica.isLastCheckValid() || !Witness.canRetryNow(replica)) {
-            return false;
-        }
+    /** How often the replica may be reconnected; empty when it is left alone. */
+    private static Optional<Duration> interval(Member replica, Member source, AnalysisMemory memory, Instant now) {
+        Optional<Outages> outages = memory.sources().outagesOf(source.key());
+        Optional<Outages> justOver =
+                outages.filter(latest -> now.isBefore(latest.backAt().plus(RETRY_FOR)));
         Optional<ForcedReconnect> forced = memory.sources().reconnectOf(replica.key());
-        if (forced.isPresent()) {
-            return forced.get().result() != ForcedReconnect.Result.CONNECTED;
+        if (justOver.isPresent() && forced.isPresent()) {
+            return Optional.of(RETRY_EVERY).filter(every -> forced.get().result() != ForcedReconnect.Result.CONNECTED);
         }
-        return StallPolicy.isSilent(outages.latest())
-                && !source.isDowntimedAt(now)
-                && !source.annotations().isInMaintenanceAt(now)
-                && memory.thread(replica.key())
-                        .flatMap(ThreadHistory::error)
-                        .filter(error -> error.isKnownToFollow(outages.began()))
-                        .isPresent();
+        StoppedReceiver stopped =
+                StoppedReceiver.of(replica.instance().flatMap(Instance::channel).orElseThrow());
+        if (isSetAside(source, now) || isSetAside(replica, now) || stopped == StoppedReceiver.MAY_HAVE_GIVEN_UP) {
+            return Optional.empty();
+        }
+        Optional<ConnectionError> error = memory.thread(replica.key()).flatMap(ThreadHistory::error);
+        // Replicas notice a killed source before this node does, so only after a stall is the error dated.
+        if (justOver.filter(over -> !StallPolicy.isSilent(over.latest())
+                        || error.filter(e -> e.isKnownToFollow(over.began())).isPresent())
+                .isPresent()) {
+            return Optional.of(RETRY_EVERY);
+        }
+        if (isBackFromRestart(source, outages, error, now)) {
+            return Optional.of(RETRY_FOR);
+        }
+        return stopped == StoppedReceiver.GAVE_UP ? Optional.of(CONNECT_RETRY) : Optional.empty();
+    }
+
+    /** Covers a restart that this node did not see as an outage, and a leader that was elected some time after it. */
+    private static boolean isBackFromRestart(
+            Member source, Optional<Outages> outages, Optional<ConnectionError> error, Instant now) {
+        if (outages.filter(latest -> !StallPolicy.isSilent(latest.latest()))
+                .filter(latest -> now.isBefore(latest.backAt().plus(CONNECT_RETRY)))
+                .isPresent()) {
+            return true;
+        }
+        Instant connectedAt = error.flatMap(ConnectionError::after).orElse(now.minus(CONNECT_RETRY));
+        return Restarts.mayHaveStartedAfter(source.observation(), now.minus(CONNECT_RETRY))
+                && Restarts.mayHaveStartedAfter(source.observation(), connectedAt);
+    }
+
+    private static boolean isSetAside(Member member, Instant now) {
+        return member.isDowntimedAt(now) || member.annotations().isInMaintenanceAt(now);
     }
 }

@@ -85,7 +85,15 @@ public record Witness(Member replica, Testimony testimony) {
                         !channel.ioThread().isRunning() && channel.ioError().isLostConnection())
                 .map(channel -> failure.isConfirmedBy(replica.key(), channel)
                         ? Testimony.LOST_CONNECTION
-                        : Testimony.UNCONFIRMED_ERROR);
+                        : unconfirmed(channel));
+    }
+
+    private static Testimony unconfirmed(ReplicationChannel channel) {
+        return switch (StoppedReceiver.of(channel)) {
+            case NOT_APPLICABLE -> Testimony.UNCONFIRMED_ERROR;
+            case GAVE_UP, MAY_HAVE_GIVEN_UP -> Testimony.GAVE_UP;
+            case BY_OPERATOR -> Testimony.STOPPED;
+        };
     }
 
     private static boolean isStuck(
@@ -115,12 +123,13 @@ public record Witness(Member replica, Testimony testimony) {
                         .orElse(false);
     }
 
-    /** Whether the replica waits out its connect retry, and restarting its I/O thread keeps its relay logs. */
+    /** Whether the replica waits out its connect retry or has given up, and restarting its I/O thread keeps its relay logs. */
     static boolean canRetryNow(Member replica) {
         return replica.instance()
                 .flatMap(Instance::channel)
                 .filter(channel -> channel.ioThread() == ThreadState.CONNECTING
-                        && channel.ioError().isLostConnection())
+                        ? channel.ioError().isLostConnection()
+                        : StoppedReceiver.of(channel).mayBeRestarted())
                 .filter(Witness::losesNothing)
                 .isPresent();
     }
@@ -146,6 +155,9 @@ public record Witness(Member replica, Testimony testimony) {
             case STALE -> "was not probed since the failure began: no evidence";
             case UNCONFIRMED_ERROR ->
                 "has an error that may not belong to this failure (" + ioError() + "): no evidence";
+            case GAVE_UP ->
+                "its I/O thread has stopped with an error that may not belong to this failure (" + ioError()
+                        + "): no evidence until the thread is started";
             case STOPPED -> "its I/O thread was stopped manually: no evidence";
             case OTHER_ERROR -> "its I/O thread has an unrelated error (" + ioError() + "): no evidence";
             case UNREACHABLE -> "is unreachable: no evidence";

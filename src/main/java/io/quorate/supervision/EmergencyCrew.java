@@ -80,7 +80,9 @@ final class EmergencyCrew {
         for (EmergencyAction action : waiting) {
             boolean isPrimary =
                     topology.heads().stream().anyMatch(head -> head.key().equals(action.about()));
-            if (mayChangeServers(topology) && isCovered(isPrimary, topology)) {
+            if (mayChangeServers(topology)
+                    && !environment.recovery().log().state().recoveries().areDisabled()
+                    && isCovered(isPrimary, topology)) {
                 started.addAll(reconnect(action, topology, now));
             }
         }

@@ -5,13 +5,17 @@ import io.quorate.model.Instance;
 import io.quorate.model.InstanceKey;
 import io.quorate.model.LastKnownServer;
 import io.quorate.model.Observation;
+import io.quorate.model.PrimaryRole;
+import io.quorate.model.Restarts;
 import io.quorate.statemachine.ClusterState;
 import io.quorate.statemachine.FleetChange;
 import io.quorate.statemachine.FleetState;
 import io.quorate.statemachine.Formats;
+import io.quorate.statemachine.NoteChange;
 import java.time.Instant;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -69,9 +73,9 @@ public final class LastKnownTopology {
         Instance server = seen.instance().get();
         if (seen.isLastCheckValid() && server.key().equals(seen.key())) {
             LastKnownServer current = describe.apply(server, seen.lastSeen().orElseThrow());
-            if ((stored == null || current.differsFrom(stored))
-                    && log.leadership().isLeader()
-                    && log.supports(Formats.V2)) {
+            boolean isOutdated = stored == null || current.differsFrom(stored) || predatesRestart(stored, seen);
+            boolean mustKeepRecord = stored != null && updateRoleTag(stored, isOutdated, seen);
+            if (isOutdated && !mustKeepRecord && log.leadership().isLeader() && log.supports(Formats.V2)) {
                 pending.put(seen.key(), current);
                 write();
             } else {
@@ -79,6 +83,43 @@ public final class LastKnownTopology {
             }
         }
         return seen;
+    }
+
+    /** Such a record is renewed, or a later change by an operator would look like a setting that the restart took away. */
+    private static boolean predatesRestart(LastKnownServer stored, Observation seen) {
+        return Restarts.mayHaveStartedAfter(seen, stored.seenAt())
+                && PrimaryRole.recordedIn(stored).isPresent()
+                && seen.instance().filter(stored.identity()::isContinuedBy).isPresent();
+    }
+
+    /**
+     * Moves the role of a restarted primary from its record into a tag, and removes the tag once the record shows the role
+     * again. One of the two holds the role at all times, so a change of leader cannot lose it.
+     *
+     * @return whether the record must stay as it is until the tag is committed
+     */
+    private boolean updateRoleTag(LastKnownServer stored, boolean isOutdated, Observation seen) {
+        InstanceKey key = seen.key();
+        ClusterState state = log.state();
+        Map<String, String> tags = state.notes().tags().get(key);
+        String tag = tags == null ? null : tags.get(PrimaryRole.TAG);
+        if ((tag == null && !isOutdated) || !log.leadership().isLeader()) {
+            return false;
+        }
+        boolean isFenced = state.recoveries().servers().isFenced(key);
+        if (tag == null) {
+            Optional<PrimaryRole> role =
+                    PrimaryRole.interruptedByRestart(stored, seen).filter(any -> !isFenced);
+            role.ifPresent(before -> log.propose(new NoteChange.PutTag(key, PrimaryRole.TAG, before.toTag())));
+            return role.isPresent();
+        }
+        Instance server = seen.instance().orElseThrow();
+        boolean isRestored =
+                PrimaryRole.parse(tag).filter(role -> role.isHeldBy(server)).isPresent();
+        if (isFenced || server.isReplica() || (isRestored && !isOutdated)) {
+            log.propose(new NoteChange.DeleteTag(key, PrimaryRole.TAG));
+        }
+        return false;
     }
 
     /** A server is probed before its discovery is committed, and waits here until then. The next probe repeats a failed write. */

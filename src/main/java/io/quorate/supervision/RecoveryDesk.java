@@ -12,6 +12,7 @@ import io.quorate.model.InstanceKey;
 import io.quorate.model.Member;
 import io.quorate.model.RecoveryKind;
 import io.quorate.model.RecoveryRecord;
+import io.quorate.model.Restarts;
 import io.quorate.model.Topology;
 import io.quorate.model.nodes.Tally;
 import io.quorate.policy.ClusterPolicy;
@@ -26,6 +27,7 @@ import io.quorate.recovery.run.Assignment;
 import io.quorate.recovery.run.Ended;
 import io.quorate.recovery.run.actor.Recovery;
 import io.quorate.recovery.run.takeover.InheritedTakeover;
+import io.quorate.statemachine.RecoveryChange.Acknowledge;
 import io.quorate.statemachine.RecoveryHistory;
 import io.quorate.supervision.peers.ClusterVotes;
 import java.time.Duration;
@@ -349,12 +351,35 @@ final class RecoveryDesk {
         answer.objection().ifPresent(objection -> note(failure, kind, objection, now));
         if (answer.isGo()) {
             objections.remove(failure.key());
+        } else if (kind == RecoveryKind.WRITABILITY) {
+            endBlockAfterRestart(failure, topology, now);
         } else if (kind.replacesHead()
                 && ask(failure, kind, topology, facts.asFor(kind), now).isGo()) {
             cancelLesser(failure.key());
             closeOrphans(failure.key(), failure.clusterName(), kind, now);
         }
         return answer.isGo();
+    }
+
+    /** The block protects a {@code read_only} that an operator has set again. A restart has set it for no such reason. */
+    private void endBlockAfterRestart(FailureSummary failure, Topology topology, Instant now) {
+        history()
+                .blockerOf(RecoveryKind.WRITABILITY, failure.key(), failure.clusterName(), now)
+                .filter(earlier -> earlier.ended()
+                        .flatMap(end -> topology.member(failure.key())
+                                .map(Member::observation)
+                                .filter(seen ->
+                                        seen.lastSeen().filter(end::isBefore).isPresent())
+                                .filter(seen -> Restarts.mayHaveStartedAfter(seen, end)))
+                        .isPresent())
+                .ifPresent(earlier -> environment
+                        .recovery()
+                        .log()
+                        .propose(new Acknowledge(
+                                new Acknowledge.Scope(Acknowledge.Scope.Kind.UID, earlier.uid()),
+                                "quorate",
+                                failure.key() + " has restarted since",
+                                now)));
     }
 
     private RecoveryGate.Answer ask(

@@ -1,6 +1,7 @@
 package io.quorate.supervision;
 
 import io.quorate.analysis.ForcedReconnect;
+import io.quorate.analysis.StoppedReceiver;
 import io.quorate.log.ReplicatedLog;
 import io.quorate.model.InstanceKey;
 import io.quorate.model.ReplicationChannel;
@@ -101,7 +102,7 @@ final class ReplicaReconnect {
                 return ForcedReconnect.Result.INCONCLUSIVE;
             }
         }
-        if (before.isEmpty() || permission.get() == Permission.NEVER) {
+        if (before.isEmpty() || permission.get() == Permission.NEVER || wouldPurgeRelayLogs(before.get())) {
             isUnfinished = false;
             return ForcedReconnect.Result.INCONCLUSIVE;
         }
@@ -116,6 +117,14 @@ final class ReplicaReconnect {
         if (permission.get() != Permission.GRANTED) {
             return ForcedReconnect.Result.INCONCLUSIVE;
         }
+        if (channel.gtidMode() == ReplicationChannel.Positioning.MARIADB_GTID
+                && readChannel().filter(ReplicaReconnect::wouldPurgeRelayLogs).isPresent()) {
+            LOG.warn(
+                    "The I/O thread of {} stays stopped: its SQL thread has stopped too, so a start would discard its relay logs",
+                    replica.key());
+            isUnfinished = false;
+            return ForcedReconnect.Result.INCONCLUSIVE;
+        }
         boolean isConnected = replica.reconnectReplication(channel.name(), CONNECT_LIMIT);
         isUnfinished = false;
         LOG.info("{} {} its source", replica.key(), isConnected ? "reconnected to" : "could not connect to");
@@ -128,9 +137,15 @@ final class ReplicaReconnect {
 
     /** A thread stopped since the last probe; or DNS is down, and the replica could not connect to a healthy source. */
     private boolean mustBeLeftAlone(ReplicationChannel now) {
-        boolean wouldPurgeRelayLogs = now.gtidMode() == ReplicationChannel.Positioning.MARIADB_GTID
+        boolean isStoppedByOperator = now.ioThread() == ThreadState.STOPPED
+                && !StoppedReceiver.of(now).mayBeRestarted();
+        return isStoppedByOperator || gateways.isUnresolved(replica.key());
+    }
+
+    /** With GTIDs, MariaDB discards its relay logs when a thread starts while both are stopped. */
+    private static boolean wouldPurgeRelayLogs(ReplicationChannel now) {
+        return now.gtidMode() == ReplicationChannel.Positioning.MARIADB_GTID
                 && !now.sqlThread().isRunning();
-        return wouldPurgeRelayLogs || now.ioThread() == ThreadState.STOPPED || gateways.isUnresolved(replica.key());
     }
 
     private void stop() throws ServerException {

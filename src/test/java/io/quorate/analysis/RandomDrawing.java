@@ -62,6 +62,8 @@ final class RandomDrawing {
             "semi-sync-active wait=2 clients=1",
             "semi-sync-active wait=1 clients=2",
             "semi-sync-source wait=1",
+            "semi-sync-active wait=1 clients=0 semi-sync-timeout=1h",
+            "tag=role-before-restart=semi-sync:3600000ms/1/wait_no_replica/AFTER_SYNC;events:off",
             "group=g",
             "group=g group-role=PRIMARY",
             "group=g group-state=OFFLINE");

@@ -31,8 +31,28 @@ class WaitingReplicasTest {
     }
 
     @Test
+    void aReplicaOfARestartedSourceIsReconnectedUntilItHasRetriedByItself() {
+        assertThat(reconnected("refused", "io-error", 0)).containsExactly(Topologies.key("db2"));
+        assertThat(reconnected("refused", "io-error", 40)).containsExactly(Topologies.key("db2"));
+        assertThat(reconnected("refused", "io-error", 70)).isEmpty();
+    }
+
+    @Test
+    void aNodeThatSawNoOutageGoesByTheUptime() {
+        assertThat(actionsOfANewNode("db1 uptime=10s\n+ db2 io-error")).hasSize(1);
+        assertThat(actionsOfANewNode("db1 uptime=10m\n+ db2 io-error")).isEmpty();
+        assertThat(actionsOfANewNode("db1 uptime=10s downtime\n+ db2 io-error")).isEmpty();
+    }
+
+    private static List<EmergencyAction> actionsOfANewNode(String drawing) {
+        Topology topology = Topologies.parse(drawing);
+        return WaitingReplicas.of(
+                topology, AnalysisMemory.startingAt(Instant.EPOCH).after(topology), Topologies.NOW);
+    }
+
+    @Test
     void otherReplicasAreLeftAlone() {
-        assertThat(reconnected("refused", "io-error", 0)).isEmpty();
+        assertThat(reconnected("refused", "io-error maintenance", 0)).isEmpty();
         assertThat(reconnected("timeout", "io-error io-stopped", 0)).isEmpty();
         assertThat(reconnected("timeout", "mariadb io-error sql-stopped", 0)).isEmpty();
     }

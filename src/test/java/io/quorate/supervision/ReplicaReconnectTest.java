@@ -7,8 +7,11 @@ import io.quorate.model.Instance;
 import io.quorate.model.InstanceKey;
 import io.quorate.model.Member;
 import io.quorate.model.ProbeFailure;
+import io.quorate.model.ReplicationChannel;
 import io.quorate.model.Topologies;
 import io.quorate.model.Topology;
+import io.quorate.mysql.ReplicationThreads;
+import io.quorate.mysql.sql.ServerException;
 import io.quorate.operations.run.FakeServer;
 import io.quorate.operations.run.FakeServers;
 import io.quorate.readmodel.FakeLog;
@@ -67,6 +70,30 @@ class ReplicaReconnectTest {
         assertThat(reconnect.run()).isEqualTo(ForcedReconnect.Result.INCONCLUSIVE);
         assertThat(replica.isIoRunning()).isFalse();
         assertThat(reconnect.isUnfinished()).isFalse();
+    }
+
+    @Test
+    void noThreadIsStartedOnMariaDbOnceTheSqlThreadHasStoppedToo() {
+        Topology mariaDb = Topologies.parse("db1 mariadb\n+ db2 mariadb");
+        FakeServers mariaDbServers = FakeServers.of(mariaDb);
+        FakeServer server = mariaDbServers.server("db2");
+        server.before("stop", () -> {
+            server.before("stop", () -> {});
+            try {
+                mariaDbServers.forOperations(DB2).stopReplication("", ReplicationThreads.SQL);
+            } catch (ServerException e) {
+                throw new AssertionError(e);
+            }
+        });
+        ReplicationChannel channel = mariaDb.member(DB2)
+                .flatMap(Member::instance)
+                .flatMap(Instance::channel)
+                .orElseThrow();
+
+        new ReplicaReconnect(mariaDbServers, log, DB2, channel, () -> permission).run();
+
+        assertThat(server.calls()).contains("stop IO").doesNotContain("start IO");
+        assertThat(ReconnectIntent.of(log, DB2)).isEmpty();
     }
 
     @Test

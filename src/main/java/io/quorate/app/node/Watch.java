@@ -79,6 +79,7 @@ import io.quorate.supervision.Environment;
 import io.quorate.supervision.LastKnownTopology;
 import io.quorate.supervision.RejoinWatch;
 import io.quorate.supervision.ReturnWatch;
+import io.quorate.supervision.SemiSyncReplicaRepair;
 import io.quorate.supervision.Supervisor;
 import io.quorate.supervision.Supervisors;
 import io.quorate.supervision.WritableReplicaRepair;
@@ -340,10 +341,16 @@ final class Watch {
                 new RejoinWatch(surroundings, key -> readModel.view().member(key), this::operate, awaited);
         WritableReplicaRepair repair = new WritableReplicaRepair(
                 surroundings, key -> readModel.view().clusterOf(key).map(ClusterView::topology), this::operate);
+        SemiSyncReplicaRepair semiSyncRepair = new SemiSyncReplicaRepair(
+                surroundings,
+                key -> readModel.view().clusterOf(key).map(ClusterView::topology),
+                key -> readModel.view().clusterOf(key).map(ClusterView::alias).orElse(""),
+                this::operate);
         // An actor of its own, so that routing observations never waits for these checks.
         Behavior<Observation> checks = Behaviors.receiveMessage(seen -> {
             returning.look(seen);
             repair.look(seen);
+            semiSyncRepair.look(seen);
             rejoining.look(seen);
             return Behaviors.same();
         });

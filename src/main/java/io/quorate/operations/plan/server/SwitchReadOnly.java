@@ -3,11 +3,14 @@ package io.quorate.operations.plan.server;
 import io.quorate.model.Instance;
 import io.quorate.model.InstanceKey;
 import io.quorate.model.Member;
+import io.quorate.model.PrimaryRole;
 import io.quorate.operations.plan.OnOneServer;
 import io.quorate.operations.plan.Operation;
+import io.quorate.operations.plan.Plan;
 import io.quorate.operations.plan.Planned;
 import io.quorate.operations.plan.Replica;
 import io.quorate.operations.plan.Situation;
+import io.quorate.operations.plan.Stage;
 import io.quorate.operations.plan.Step;
 import io.quorate.operations.plan.Step.SetSemiSync.Side;
 import java.util.ArrayList;
@@ -16,7 +19,7 @@ import java.util.Optional;
 
 /**
  * Closes a server for writes or opens it. One with a semi-sync priority waits for acknowledgements before it takes the
- * first write, and until it has taken the last one.
+ * first write, and until it has taken the last one. A restarted primary gets its role back ({@link RoleRestoration}).
  */
 public record SwitchReadOnly(InstanceKey key, boolean readOnly) implements Operation {
 
@@ -52,15 +55,26 @@ public record SwitchReadOnly(InstanceKey key, boolean readOnly) implements Opera
     private Planned change(Instance instance, Situation situation) {
         Step change = new Step.SetReadOnly(
                 key, readOnly, readOnly && situation.policy().closesWithSuper(), Step.STATEMENT_LIMIT);
-        List<Step> steps = new ArrayList<>();
+        RoleRestoration role = readOnly ? RoleRestoration.NONE : RoleRestoration.of(instance, situation);
+        List<Step> steps = new ArrayList<>(role.semiSync());
         steps.add(change);
-        if (instance.semiSync().isAvailable() && instance.semiSync().priority() > 0) {
+        if (role.semiSync().isEmpty()
+                && instance.semiSync().isAvailable()
+                && instance.semiSync().priority() > 0) {
             Step semiSync = new Step.SetSemiSync(key, Side.SOURCE, !readOnly);
             steps.add(readOnly ? 1 : 0, semiSync);
         }
-        return OnOneServer.risking(
-                OnOneServer.ready((readOnly ? "Close " : "Open ") + key, key, steps, List.of()),
-                readOnly ? risksOfClosing(instance, situation) : risksOfOpening(instance, situation));
+        Planned.Ready ready = OnOneServer.ready((readOnly ? "Close " : "Open ") + key, key, steps, List.of());
+        List<Stage> stages = new ArrayList<>(ready.plan().stages());
+        stages.addAll(role.events().stages());
+        List<String> risks =
+                new ArrayList<>(readOnly ? risksOfClosing(instance, situation) : risksOfOpening(instance, situation));
+        if (!role.semiSync().isEmpty()) {
+            risks.add(
+                    "semi-sync is restored as it was before the restart, so commits wait for replicas; remove the tag "
+                            + PrimaryRole.TAG + " first to prevent that");
+        }
+        return OnOneServer.risking(new Planned.Ready(new Plan(stages), ready.prediction()), risks);
     }
 
     private List<String> risksOfClosing(Instance instance, Situation situation) {

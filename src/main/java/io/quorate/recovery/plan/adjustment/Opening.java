@@ -1,8 +1,11 @@
 package io.quorate.recovery.plan.adjustment;
 
+import io.quorate.model.Amount;
 import io.quorate.model.Instance;
 import io.quorate.model.InstanceKey;
 import io.quorate.model.Member;
+import io.quorate.model.PrimaryRole;
+import io.quorate.model.SemiSyncSettings;
 import io.quorate.model.Topology;
 import io.quorate.operations.plan.Planned;
 import io.quorate.operations.plan.Planned.Refusal;
@@ -11,16 +14,23 @@ import io.quorate.operations.plan.Situation;
 import io.quorate.operations.plan.server.SwitchReadOnly;
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.Stream;
 
 /**
  * Makes a primary that is read-only take writes; not where another head of the cluster takes them, nor one that somebody
- * has in hand.
+ * has in hand. A restarted primary gets its whole role back, also when it is writable already.
  */
 public record Opening(InstanceKey key) implements Adjustment {
 
     @Override
     public List<InstanceKey> concerned(Topology known) {
-        return List.of(key);
+        boolean countsAcknowledgers = known.member(key).filter(Opening::isOpen).isPresent();
+        return Stream.concat(
+                        Stream.of(key),
+                        known.replicasOf(key).stream()
+                                .filter(replica -> countsAcknowledgers && replica.isLastCheckValid())
+                                .map(Member::key))
+                .toList();
     }
 
     @Override
@@ -32,8 +42,18 @@ public record Opening(InstanceKey key) implements Adjustment {
     }
 
     private Optional<Refusal> reasonAgainst(Instance instance, Situation situation) {
+        Optional<PrimaryRole> role = situation.member(key).flatMap(PrimaryRole::toRestore);
         if (!instance.isReadOnly()) {
-            return refused(key + " is already writable");
+            if (role.filter(before -> !before.isHeldBy(instance)).isEmpty()) {
+                return refused(key + " is already writable");
+            }
+            int required = role.flatMap(before -> before.semiSyncFor(instance))
+                    .map(SemiSyncSettings::waitForReplicas)
+                    .orElse(0);
+            if (acknowledgers(situation) < required) {
+                return refused("restoring semi-sync would block the commits of " + key + ": it needs "
+                        + Amount.of(required, "running semi-sync replica") + " and has " + acknowledgers(situation));
+            }
         }
         if (instance.isReplica()) {
             return refused(key + " is a replica now, of "
@@ -43,6 +63,14 @@ public record Opening(InstanceKey key) implements Adjustment {
                 .filter(member -> !member.key().equals(key) && isOpen(member))
                 .findFirst()
                 .flatMap(other -> refused(other.key() + " is already writable in the same cluster"));
+    }
+
+    private long acknowledgers(Situation situation) {
+        return situation.replicasOf(key).stream()
+                .filter(replica -> replica.isLastCheckValid() && replica.isReplicating())
+                .flatMap(replica -> replica.instance().stream())
+                .filter(replica -> replica.semiSync().replicaEnabled())
+                .count();
     }
 
     private static boolean isOpen(Member member) {

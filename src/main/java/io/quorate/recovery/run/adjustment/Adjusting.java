@@ -1,9 +1,11 @@
 package io.quorate.recovery.run.adjustment;
 
+import io.quorate.model.Annotations;
 import io.quorate.model.BinlogCoordinates;
 import io.quorate.model.Instance;
 import io.quorate.model.InstanceKey;
 import io.quorate.model.Member;
+import io.quorate.model.PrimaryRole;
 import io.quorate.model.RecoveryRecord;
 import io.quorate.model.Topology;
 import io.quorate.operations.executor.PlanReport;
@@ -15,8 +17,11 @@ import io.quorate.recovery.plan.adjustment.Adjustment;
 import io.quorate.recovery.run.Progress;
 import io.quorate.recovery.run.RecoveryContext;
 import io.quorate.recovery.run.Repair;
+import io.quorate.statemachine.ClusterState;
 import java.time.Duration;
 import java.util.Optional;
+import java.util.SortedMap;
+import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 
@@ -58,7 +63,39 @@ public final class Adjusting implements Repair {
         return new FreshLook(
                         place.lines(), place.with().operationIo(), place.with().clock(), LOOK_LIMIT)
                 .at(known, adjustment.concerned(known))
+                .thenApply(this::withRoleToRestore)
                 .thenCompose(this::adjust);
+    }
+
+    /**
+     * The diagnosis can be older than the tag of a restarted primary. Until that tag is committed, the stored record of the
+     * server holds the role.
+     */
+    private Topology withRoleToRestore(Topology seen) {
+        ClusterState state = place.with().log().state();
+        Optional<String> role = Optional.ofNullable(state.notes().tags().get(primary))
+                .map(tags -> tags.get(PrimaryRole.TAG))
+                .or(() -> Optional.ofNullable(state.fleet().lastKnown().get(primary))
+                        .flatMap(stored -> seen.member(primary)
+                                .flatMap(member -> PrimaryRole.interruptedByRestart(stored, member.observation())))
+                        .map(PrimaryRole::toTag));
+        return Topology.of(
+                seen.name(), seen.members().stream().map(Member::observation).toList(), key -> {
+                    Annotations notes =
+                            seen.member(key).map(Member::annotations).orElse(Annotations.NONE);
+                    if (!key.equals(primary)) {
+                        return notes;
+                    }
+                    SortedMap<String, String> tags = new TreeMap<>(notes.tags());
+                    tags.compute(PrimaryRole.TAG, (name, old) -> role.orElse(null));
+                    return new Annotations(
+                            notes.downtime(),
+                            notes.clusterDowntime(),
+                            notes.maintenance(),
+                            notes.registeredRule(),
+                            tags,
+                            notes.unresolvedHost());
+                });
     }
 
     private Planned plan(Topology topology) {

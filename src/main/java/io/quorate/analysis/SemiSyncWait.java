@@ -1,0 +1,26 @@
+package io.quorate.analysis;
+
+import io.quorate.model.Instance;
+import io.quorate.model.SemiSync;
+import java.time.Duration;
+
+/** Recognises a replica whose applier waits for semi-sync acknowledgements, or will at its next transaction. */
+public final class SemiSyncWait {
+
+    /** Many fleets enable both sides on every server: with this timeout a replica waits once and then falls back. */
+    private static final Duration STOCK_TIMEOUT = Duration.ofSeconds(10);
+
+    private SemiSyncWait() {}
+
+    /** Whether the server is a replica that logs what it applies, and needs more acknowledgements than it can get. */
+    public static boolean blocksApplier(Instance server) {
+        SemiSync semiSync = server.semiSync();
+        return semiSync.isShortOfReplicas()
+                && (semiSync.waitsAlone() || semiSync.waitingCommits() > 0)
+                && semiSync.sourceTimeout().compareTo(STOCK_TIMEOUT) > 0
+                && server.above().isPresent()
+                && server.group().isEmpty()
+                && server.binaryLog().isEnabled()
+                && server.binaryLog().logsReplicaUpdates();
+    }
+}

@@ -1,0 +1,138 @@
+package io.quorate.model;
+
+import java.math.BigInteger;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
+import java.util.Optional;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+
+/**
+ * The runtime settings of a primary that a restart can take away. From the restart until they are restored, they are kept in
+ * a tag of the server, so that every node knows them and an operator can discard them.
+ *
+ * @param semiSync how commits waited for acknowledgements; empty if they did not
+ * @param runsEvents whether the event scheduler executed events; the status of each event survives a restart
+ */
+public record PrimaryRole(Optional<SemiSyncSettings> semiSync, boolean runsEvents) {
+
+    public static final String TAG = "role-before-restart";
+
+    private static final Pattern VALUE = Pattern.compile("semi-sync:(?:off|(\\d{1,19})ms/(\\d{1,9})"
+            + "/(wait_no_replica|fall_back)/(AFTER_SYNC|AFTER_COMMIT));events:(on|off)");
+
+    /** Empty for a server that was no primary, or had none of these settings. */
+    public static Optional<PrimaryRole> recordedIn(LastKnownServer stored) {
+        LastKnownServer.Profile profile = stored.profile();
+        boolean waited = profile.semiSync().sourceEnabled();
+        boolean ranEvents = !profile.runningEvents().isEmpty();
+        if (!profile.links().isEmpty() || profile.group().isPresent() || !(waited || ranEvents)) {
+            return Optional.empty();
+        }
+        return Optional.of(new PrimaryRole(
+                waited ? Optional.of(SemiSyncSettings.of(profile.semiSync().toSemiSync())) : Optional.empty(),
+                ranEvents));
+    }
+
+    /** The recorded role of a primary that has restarted since, and is still read-only or lacks part of that role. */
+    public static Optional<PrimaryRole> interruptedByRestart(LastKnownServer stored, Observation seen) {
+        return seen.instance()
+                .filter(server -> !server.isReplica() && Restarts.mayHaveStartedAfter(seen, stored.seenAt()))
+                .flatMap(server -> recordedIn(stored).filter(role -> !role.isHeldBy(server)));
+    }
+
+    /** The role in the member's tag; empty for a replica. */
+    public static Optional<PrimaryRole> toRestore(Member member) {
+        return Optional.ofNullable(member.annotations().tags().get(TAG))
+                .filter(value -> member.instance().filter(Instance::isReplica).isEmpty())
+                .flatMap(PrimaryRole::parse);
+    }
+
+    /** The member's last probe, with the semi-sync settings that it had before a restart. */
+    public static Optional<Instance> intended(Member member) {
+        return member.instance()
+                .map(server ->
+                        toRestore(member).map(role -> role.appliedTo(server)).orElse(server));
+    }
+
+    private Instance appliedTo(Instance server) {
+        SemiSync now = server.semiSync();
+        return semiSyncFor(server)
+                .map(wanted -> server.withSemiSync(new SemiSync(
+                        now.isAvailable(),
+                        true,
+                        now.sourceActive(),
+                        wanted.timeout(),
+                        wanted.waitForReplicas(),
+                        wanted.waitsAlone(),
+                        now.sourceClients(),
+                        now.waitingCommits(),
+                        now.replicaEnabled(),
+                        now.replicaActive(),
+                        now.priority(),
+                        wanted.isLossless())))
+                .orElse(server);
+    }
+
+    /** Empty for a value that {@link #toTag} did not write. */
+    public static Optional<PrimaryRole> parse(String text) {
+        Matcher value = VALUE.matcher(text);
+        if (!value.matches()) {
+            return Optional.empty();
+        }
+        return Optional.of(new PrimaryRole(
+                Optional.ofNullable(value.group(1))
+                        .map(millis -> new BigInteger(millis).min(BigInteger.valueOf(Long.MAX_VALUE)))
+                        .map(millis -> new SemiSyncSettings(
+                                Duration.ofMillis(millis.longValue()),
+                                Integer.parseInt(value.group(2)),
+                                value.group(3).equals("wait_no_replica"),
+                                value.group(4).equals("AFTER_SYNC"))),
+                value.group(5).equals("on")));
+    }
+
+    /** The value of {@link #TAG}. It is stored, so its form must not change. */
+    public String toTag() {
+        return "semi-sync:"
+                + semiSync.map(s -> s.timeout().toMillis() + "ms/" + s.waitForReplicas()
+                                + (s.waitsAlone() ? "/wait_no_replica" : "/fall_back")
+                                + (s.isLossless() ? "/AFTER_SYNC" : "/AFTER_COMMIT"))
+                        .orElse("off")
+                + ";events:" + (runsEvents ? "on" : "off");
+    }
+
+    /** The settings that make the server guarantee as much as before; empty if it does. Stricter ones are kept. */
+    public Optional<SemiSyncSettings> semiSyncFor(Instance server) {
+        SemiSyncSettings now = SemiSyncSettings.of(server.semiSync());
+        return semiSync.map(before -> new SemiSyncSettings(
+                        Collections.max(List.of(before.timeout(), now.timeout())),
+                        Math.max(before.waitForReplicas(), now.waitForReplicas()),
+                        before.waitsAlone() || now.waitsAlone(),
+                        before.isLossless() || now.isLossless()))
+                .filter(wanted -> !server.semiSync().sourceEnabled() || !wanted.equals(now));
+    }
+
+    /** The events that the server should execute. */
+    public List<ScheduledEvents.Name> eventsOf(Instance server) {
+        return runsEvents ? server.events().with(ScheduledEvents.Status.ENABLED) : List.of();
+    }
+
+    /** One clause for each part of the role that the server lacks. */
+    public List<String> missingFrom(Instance server) {
+        List<String> missing = new ArrayList<>();
+        if (semiSyncFor(server).isPresent()) {
+            missing.add(server.semiSync().sourceEnabled() ? "its semi-sync settings are weaker" : "semi-sync is off");
+        }
+        if (!eventsOf(server).isEmpty() && server.events().running().isEmpty()) {
+            missing.add("its event scheduler is off");
+        }
+        return missing;
+    }
+
+    /** Whether the server is writable and lacks nothing. */
+    public boolean isHeldBy(Instance server) {
+        return !server.isReadOnly() && missingFrom(server).isEmpty();
+    }
+}

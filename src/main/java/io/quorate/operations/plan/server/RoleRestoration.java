@@ -1,0 +1,36 @@
+package io.quorate.operations.plan.server;
+
+import io.quorate.model.Instance;
+import io.quorate.model.InstanceKey;
+import io.quorate.model.PrimaryRole;
+import io.quorate.operations.plan.EventHandover;
+import io.quorate.operations.plan.Plan;
+import io.quorate.operations.plan.ServerAction;
+import io.quorate.operations.plan.Situation;
+import io.quorate.operations.plan.Step;
+import java.util.List;
+import java.util.Optional;
+
+/**
+ * Gives a restarted primary the settings back that it had; see {@link PrimaryRole}.
+ *
+ * @param semiSync must succeed before the server is made writable
+ * @param events runs afterwards: an event that fires on a read-only server fails, and can stop MySQL's scheduler
+ */
+record RoleRestoration(List<Step> semiSync, Plan events) {
+
+    static final RoleRestoration NONE = new RoleRestoration(List.of(), Plan.NOTHING);
+
+    static RoleRestoration of(Instance server, Situation situation) {
+        InstanceKey key = server.key();
+        Optional<PrimaryRole> role = situation.member(key).flatMap(PrimaryRole::toRestore);
+        return new RoleRestoration(
+                role.flatMap(before -> before.semiSyncFor(server))
+                        .map(settings -> List.<Step>of(
+                                new Step.Perform(key, new ServerAction.ConfigureSemiSync(settings)),
+                                new Step.SetSemiSync(key, Step.SetSemiSync.Side.SOURCE, true)))
+                        .orElse(List.of()),
+                role.map(before -> EventHandover.switching(key, before.eventsOf(server), true))
+                        .orElse(Plan.NOTHING));
+    }
+}

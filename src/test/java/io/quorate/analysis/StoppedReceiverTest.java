@@ -1,0 +1,38 @@
+package io.quorate.analysis;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.quorate.model.Instance;
+import io.quorate.model.Member;
+import io.quorate.model.ReplicationChannel;
+import io.quorate.model.ReplicationError;
+import io.quorate.model.ThreadState;
+import io.quorate.model.Topologies;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+class StoppedReceiverTest {
+
+    @ParameterizedTest
+    @CsvSource({
+        "2003, This was attempt 10/10, STOPPED, RUNNING, GAVE_UP",
+        "2003, This was attempt 10/10, STOPPED, STOPPED, GAVE_UP",
+        "2003, This was attempt 3/10, STOPPED, RUNNING, BY_OPERATOR",
+        "2003, This was attempt 3/0, STOPPED, RUNNING, BY_OPERATOR",
+        "2003, retry-time: 60 retries: 10, STOPPED, RUNNING, MAY_HAVE_GIVEN_UP",
+        "2003, retry-time: 60 retries: 10, STOPPED, STOPPED, BY_OPERATOR",
+        "2003, This was attempt 10/10, CONNECTING, RUNNING, NOT_APPLICABLE",
+        "1045, This was attempt 10/10, STOPPED, RUNNING, NOT_APPLICABLE"
+    })
+    void theErrorAndTheOtherThreadTellWhyItStopped(
+            int number, String message, ThreadState io, ThreadState sql, StoppedReceiver expected) {
+        ReplicationChannel channel = Topologies.parse("db1\n+ db2")
+                .member(Topologies.key("db2"))
+                .flatMap(Member::instance)
+                .flatMap(Instance::channel)
+                .orElseThrow()
+                .losingSource(new ReplicationError(number, message));
+
+        assertThat(StoppedReceiver.of(channel.with(channel.source(), io, sql))).isEqualTo(expected);
+    }
+}

@@ -1,0 +1,187 @@
+package io.quorate.app;
+
+import static io.quorate.app.FailoverFixture.waiting;
+import static io.quorate.sandbox.ServerDistribution.MARIADB_11_4;
+import static io.quorate.sandbox.ServerDistribution.MYSQL_8_4;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.quorate.model.Instance;
+import io.quorate.model.LastKnownServer;
+import io.quorate.model.RecoveryKind;
+import io.quorate.model.RecoveryRecord;
+import io.quorate.sandbox.Lossless;
+import io.quorate.sandbox.SandboxServer;
+import io.quorate.sandbox.SandboxTopology;
+import io.quorate.sandbox.ServerDistribution;
+import java.time.Duration;
+import java.util.Map;
+import java.util.Optional;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+
+/** What a restart takes from a server, or gives back to it, is noticed and put right. */
+class RestartedServersIT {
+
+    private static final Duration SOON = Duration.ofSeconds(100);
+
+    @Test
+    void aPrimaryThatCrashesTwiceGetsItsWholeRoleBackBothTimes() {
+        try (FailoverFixture fixture = FailoverFixture.start(
+                MARIADB_11_4,
+                builder -> builder.replicas(1)
+                        .with("rpl_semi_sync_slave_enabled=ON")
+                        .primary(spec -> spec.with("read-only=ON")),
+                Map.of("FailureConfirmationSeconds", 300, "InstancePollSeconds", 1))) {
+            SandboxServer primary = fixture.primary();
+            SandboxServer replica = fixture.server("replica1");
+            fixture.load().stop();
+            // Only a forced reconnect can bring the replica back within the test.
+            replica.replication().retryEvery(Duration.ofHours(1));
+            primary.execute(
+                    "SET GLOBAL read_only = 0",
+                    "CREATE TABLE app.later (id INT)",
+                    "CREATE EVENT app.tidy ON SCHEDULE EVERY 1 DAY STARTS NOW() + INTERVAL 1 DAY DO DELETE FROM app.later",
+                    "SET GLOBAL event_scheduler = ON",
+                    "SET GLOBAL rpl_semi_sync_master_timeout = 3600000",
+                    "SET GLOBAL rpl_semi_sync_master_wait_point = AFTER_SYNC",
+                    "SET GLOBAL rpl_semi_sync_master_enabled = 1",
+                    // MariaDB lets only SUPER start the scheduler.
+                    "GRANT SUPER ON *.* TO quorate");
+            awaitRecordedSemiSync(fixture);
+            fixture.node().restart(Map.of("RecoverNonWriteableMaster", true));
+            fixture.awaitHealthy(primary, 1);
+
+            for (int crash = 1; crash <= 2; crash++) {
+                primary.kill();
+                primary.start();
+
+                waiting("the primary is writable after crash " + crash)
+                        .until(() -> primary.queryOne("SELECT @@read_only").equals(Optional.of("0")));
+                assertThat(primary.queryOne("SELECT CONCAT_WS(' ', @@rpl_semi_sync_master_enabled,"
+                                + " @@rpl_semi_sync_master_timeout, @@rpl_semi_sync_master_wait_point)"))
+                        .contains("ON 3600000 AFTER_SYNC");
+                RecoveryRecord recovery = fixture.awaitRecovery(crash);
+                assertThat(recovery.kind()).isEqualTo(RecoveryKind.WRITABILITY);
+                assertThat(recovery.result().orElseThrow().errors()).isEmpty();
+                assertThat(primary.queryOne("SELECT @@event_scheduler")).contains("ON");
+                primary.execute("INSERT INTO app.later VALUES (" + crash + ")");
+                assertThat(primary.queryColumn("SHOW GLOBAL STATUS LIKE 'Rpl_semi_sync_master_yes_tx'", "Value"))
+                        .contains("1");
+                SandboxTopology.awaitCaughtUp(replica, primary, SOON);
+            }
+            waiting("the tag is removed")
+                    .until(() -> fixture.member(primary).annotations().tags().isEmpty());
+        }
+    }
+
+    @Test
+    void aPrimaryThatRestartsWritableWithoutSemiSyncIsReportedAndAnotherProcessRestoresIt() {
+        try (FailoverFixture fixture = FailoverFixture.start(
+                MYSQL_8_4,
+                builder -> builder.replicas(1).with(Lossless.options(MYSQL_8_4)),
+                Map.of("FailureConfirmationSeconds", 300, "InstancePollSeconds", 1))) {
+            SandboxServer primary = fixture.primary();
+            fixture.load().stop();
+            Lossless.await(primary, true);
+            awaitRecordedSemiSync(fixture);
+
+            primary.kill();
+            primary.start();
+
+            fixture.awaitDiagnosis(primary, "MasterRoleNotRestored", "");
+            waiting("the record shows the restarted server")
+                    .until(() -> !recorded(fixture).profile().semiSync().sourceEnabled());
+            assertThat(Lossless.isAwaited(primary)).isFalse();
+
+            fixture.node().restart(Map.of("RecoverNonWriteableMaster", true));
+
+            assertThat(fixture.awaitRecovery().result().orElseThrow().errors()).isEmpty();
+            assertThat(Lossless.isAwaited(primary)).isTrue();
+        }
+    }
+
+    @Test
+    void aReplicaWhoseApplierWaitsForAcknowledgementsIsReportedAndReleased() {
+        applierIsReleased(MYSQL_8_4);
+    }
+
+    @Test
+    @Tag("long")
+    void theSameOnMariaDb() {
+        applierIsReleased(MARIADB_11_4);
+    }
+
+    private static void applierIsReleased(ServerDistribution version) {
+        try (FailoverFixture fixture = FailoverFixture.start(
+                version,
+                builder -> builder.replicas(1).with(Lossless.options(version)),
+                Map.of("InstancePollSeconds", 1, "StuckReplicaSeconds", 2))) {
+            SandboxServer replica = fixture.server("replica1");
+            fixture.operator().command("disable-global-recoveries");
+            Lossless.await(replica, true);
+            fixture.awaitRows(20);
+
+            fixture.awaitDiagnosis(replica, "ReplicaWaitsForSemiSync", "");
+            waiting("the standstill is part of the evidence")
+                    .until(() -> fixture.diagnoses().stream()
+                            .filter(diagnosis -> diagnosis.key().equals(replica.key()))
+                            .anyMatch(diagnosis -> diagnosis.evidence().size() > 1));
+            assertThat(Lossless.isAwaited(replica)).isTrue();
+
+            fixture.operator().command("enable-global-recoveries");
+
+            waiting("source-side semi-sync is off").until(() -> !Lossless.isAwaited(replica));
+            fixture.load().stop();
+            SandboxTopology.awaitCaughtUp(replica, fixture.primary(), SOON);
+        }
+    }
+
+    @Test
+    void replicasThatGaveUpWhileTheNodeWasDownConfirmTheFailureAndFollow() {
+        try (FailoverFixture fixture =
+                FailoverFixture.start(MYSQL_8_4, builder -> builder.replicas(2), Map.of("InstancePollSeconds", 1))) {
+            fixture.servers()
+                    .replicas()
+                    .forEach(replica -> replica.replication().retryEvery(Duration.ofSeconds(1)));
+            fixture.awaitRows(5);
+            fixture.load().stop();
+            fixture.servers().awaitCaughtUp(SOON);
+            fixture.awaitHealthy(fixture.primary(), 2);
+            fixture.operator().command("disable-global-recoveries");
+
+            fixture.primary().kill();
+            for (SandboxServer replica : fixture.servers().replicas()) {
+                waiting(replica + " has used up the stock number of retries")
+                        .until(() -> replica.replication()
+                                .status("Replica_IO_Running")
+                                .equals(Optional.of("No")));
+            }
+            fixture.node().restart();
+            fixture.operator().command("enable-global-recoveries");
+
+            fixture.aftermathOf(fixture.awaitRecovery())
+                    .isFollowedByAll()
+                    .hasRowsUpTo(fixture.load().acknowledged());
+        }
+    }
+
+    private static void awaitRecordedSemiSync(FailoverFixture fixture) {
+        waiting("the node has recorded the primary's semi-sync")
+                .ignoreExceptions()
+                .until(() -> recorded(fixture).profile().semiSync().sourceEnabled()
+                        && fixture.member(fixture.primary())
+                                .instance()
+                                .filter(Instance::isReadOnly)
+                                .isEmpty());
+    }
+
+    private static LastKnownServer recorded(FailoverFixture fixture) {
+        return Optional.ofNullable(fixture.node()
+                        .readModel()
+                        .state()
+                        .fleet()
+                        .lastKnown()
+                        .get(fixture.primary().key()))
+                .orElseThrow();
+    }
+}

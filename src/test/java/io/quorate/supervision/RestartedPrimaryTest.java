@@ -1,0 +1,104 @@
+package io.quorate.supervision;
+
+import static io.quorate.model.Topologies.NOW;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.quorate.model.InstanceKey;
+import io.quorate.model.LastKnownServer;
+import io.quorate.model.PrimaryRole;
+import io.quorate.model.SemiSyncSettings;
+import io.quorate.model.Topologies;
+import io.quorate.readmodel.FakeLog;
+import io.quorate.statemachine.FleetChange;
+import io.quorate.statemachine.NoteChange;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeSet;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+
+/** The role of a restarted primary is kept in the replicated state until it is restored. */
+class RestartedPrimaryTest {
+
+    private static final InstanceKey DB1 = Topologies.key("db1");
+    private static final String LOSSLESS = "db1 semi-sync-active wait=1 semi-sync-timeout=1h";
+    private static final PrimaryRole ROLE =
+            new PrimaryRole(Optional.of(new SemiSyncSettings(Duration.ofHours(1), 1, true, true)), false);
+
+    private final FakeLog log = new FakeLog();
+    private int minutes;
+
+    @BeforeEach
+    void recordThePrimary() {
+        log.propose(new FleetChange.Discover(new TreeSet<>(Set.of(DB1))));
+        observe(LOSSLESS);
+    }
+
+    /** Each probe is a minute after the last, and is seen by another process. */
+    private void observe(String drawing) {
+        new LastKnownTopology(log, (server, at) -> LastKnownServer.of(server, at, List.of(), List.of()), any -> {})
+                .observe(Topologies.parse(drawing, NOW.plusSeconds(60L * minutes++))
+                        .member(DB1)
+                        .orElseThrow()
+                        .observation());
+    }
+
+    private Optional<PrimaryRole> tagged() {
+        return Optional.ofNullable(log.state().notes().tags().get(DB1))
+                .map(tags -> tags.get(PrimaryRole.TAG))
+                .flatMap(PrimaryRole::parse);
+    }
+
+    @Test
+    void theRoleOutlastsFurtherRestartsAndGoesWhenItIsRestored() {
+        observe("db1 read-only uptime=5s");
+        observe("db1 read-only uptime=65s");
+        observe("db1 uptime=5s");
+        assertThat(tagged()).contains(ROLE);
+
+        observe(LOSSLESS + " uptime=65s");
+        observe(LOSSLESS + " uptime=125s");
+        assertThat(tagged()).isEmpty();
+    }
+
+    @Test
+    void theRecordIsKeptUntilTheTagIsCommitted() {
+        log.loseNext(NoteChange.PutTag.class);
+        observe("db1 uptime=5s");
+        assertThat(tagged()).isEmpty();
+
+        observe("db1 uptime=65s");
+        assertThat(tagged()).contains(ROLE);
+    }
+
+    @Test
+    void weakerSettingsCountAsALoss() {
+        observe(LOSSLESS + " after-commit uptime=5s");
+        assertThat(tagged()).contains(ROLE);
+    }
+
+    @Test
+    void whatAnOperatorChangesIsNoLossEvenAfterAHarmlessRestart() {
+        observe(LOSSLESS + " uptime=10s");
+        observe("db1 uptime=70s");
+        assertThat(tagged()).isEmpty();
+    }
+
+    @Test
+    void aTagThatAnOperatorRemovedStaysRemoved() {
+        observe("db1 uptime=5s");
+        observe("db1 uptime=65s");
+        log.propose(new NoteChange.DeleteTag(DB1, PrimaryRole.TAG));
+        observe("db1 uptime=125s");
+        assertThat(tagged()).isEmpty();
+    }
+
+    @Test
+    void aServerThatBecomesAReplicaLosesTheTag() {
+        observe("db1 uptime=5s");
+        observe("db2\n+ db1 uptime=65s");
+        assertThat(tagged()).isEmpty();
+    }
+}

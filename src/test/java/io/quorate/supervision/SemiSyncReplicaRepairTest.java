@@ -1,0 +1,103 @@
+package io.quorate.supervision;
+
+import static io.quorate.model.Topologies.NOW;
+import static io.quorate.model.Topologies.key;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.quorate.hooks.HookResult;
+import io.quorate.model.ClusterFilter;
+import io.quorate.model.Topologies;
+import io.quorate.model.Topology;
+import io.quorate.operations.plan.OperationPolicy;
+import io.quorate.operations.plan.Planned;
+import io.quorate.operations.plan.Situation;
+import io.quorate.operations.run.FakeServers;
+import io.quorate.operations.run.OperationRequest;
+import io.quorate.policy.Policies;
+import io.quorate.readmodel.FakeLog;
+import io.quorate.recovery.plan.RecoveryPolicy;
+import io.quorate.recovery.run.RecoveryServices;
+import io.quorate.recovery.run.WorkInProgress;
+import io.quorate.statemachine.RecoveryChange;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+class SemiSyncReplicaRepairTest {
+
+    private static final String BLOCKED = "db1 primary\n+ db2 semi-sync-active wait=1 clients=0 semi-sync-timeout=1h";
+
+    private final FakeLog log = new FakeLog();
+    private ClusterFilter covered = ClusterFilter.of(List.of("*"));
+    private boolean isObserveOnly;
+
+    private List<OperationRequest> requests(String drawing) {
+        Topology topology = Topologies.parse(drawing);
+        RecoveryPolicy.Scope usual = RecoveryPolicy.Scope.DEFAULT;
+        RecoveryServices services = new RecoveryServices(
+                "n1",
+                log,
+                FakeServers.of(topology),
+                (point, values, listener) -> HookResult.of(point, List.of()),
+                Policies.everywhere(RecoveryPolicy.DEFAULT.with(new RecoveryPolicy.Scope(
+                        covered, ClusterFilter.NONE, usual.recoveryBlock(), usual.detectionBlock(), isObserveOnly))),
+                "",
+                Runnable::run,
+                Runnable::run,
+                new WorkInProgress(),
+                () -> NOW);
+        List<OperationRequest> requests = new ArrayList<>();
+        SemiSyncReplicaRepair repair =
+                new SemiSyncReplicaRepair(services, key -> Optional.of(topology), key -> "", request -> {
+                    requests.add(request);
+                    return new CompletableFuture<>();
+                });
+        topology.members().forEach(member -> repair.look(member.observation()));
+        return requests;
+    }
+
+    @Test
+    void aBlockedReplicaIsRepairedUnlessRecoveriesAreDisabled() {
+        assertThat(requests(BLOCKED + "\n  + db3"))
+                .flatExtracting(request -> request.operation().named())
+                .containsExactly(key("db2"));
+        log.propose(new RecoveryChange.SetRecoveriesDisabled(true));
+        assertThat(requests(BLOCKED)).isEmpty();
+    }
+
+    @Test
+    void nothingIsRepairedInObserveOnlyModeOrOutsideTheFilters() {
+        isObserveOnly = true;
+        assertThat(requests(BLOCKED)).isEmpty();
+        isObserveOnly = false;
+        covered = ClusterFilter.NONE;
+        assertThat(requests(BLOCKED)).isEmpty();
+    }
+
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                BLOCKED + " downtime=10m",
+                BLOCKED + " maintenance",
+                BLOCKED + " writable",
+                BLOCKED + " no-log-updates",
+                BLOCKED + " wait=2 clients=1",
+                BLOCKED + "\n  + db3 semi-sync-replica io-error"
+            })
+    void aReplicaThatMayNeedSemiSyncOrIsSetAsideIsLeftAlone(String drawing) {
+        assertThat(requests(drawing)).isEmpty();
+    }
+
+    @Test
+    void aReplicaThatWasPromotedMeanwhileIsLeftAlone() {
+        Situation promoted = new Situation(
+                Topologies.parse("db2 primary read-only semi-sync-active wait=1 clients=0 semi-sync-timeout=1h"),
+                OperationPolicy.DEFAULTS,
+                NOW);
+        assertThat(requests(BLOCKED).get(0).operation().plan(promoted)).isInstanceOf(Planned.Refusal.class);
+    }
+}
