@@ -5,6 +5,8 @@ public enum Blockage {
     /** Every further replication statement on the channel queues behind the unfinished one. */
     STOP_PENDING("an earlier STOP REPLICA has not finished"),
     APPLIER_WAITING("the SQL thread is waiting for a lock or for disk space"),
+    /** The source side of semi-sync is enabled on the replica, so each applied commit waits for an acknowledgement. */
+    SEMI_SYNC_WAIT("the SQL thread is waiting for a semi-sync acknowledgement"),
     LONG_TRANSACTION("the SQL thread is applying a long transaction"),
     /** {@code FLUSH TABLES WITH READ LOCK}, or MariaDB's {@code BACKUP STAGE BLOCK_COMMIT}. */
     GLOBAL_READ_LOCK("a session holds a global read lock"),

@@ -28,6 +28,11 @@ public record ReplicationGap(Kind kind, GtidSet missing) {
         PURGED
     }
 
+    /** Whether the replica's data is inconsistent, or will be once it replicates on. */
+    public boolean isPermanent() {
+        return kind != Kind.PURGED;
+    }
+
     /** The cause and the remedy, as a clause about the replica. */
     public String describe() {
         String lacks = "it lacks transactions" + (missing.isEmpty() ? "" : " (" + missing.toLine() + ")");

@@ -36,7 +36,7 @@ public final class ReplicationGaps {
         Optional<ReplicationGap> gap = belowSource(replica, upstream);
         for (int i = 0; i < upstream.size() - 1 && gap.isEmpty(); i++) {
             gap = belowSource(upstream.get(i), upstream(upstream.get(i), topology))
-                    .filter(above -> above.kind() != Kind.PURGED && lacks(replica, above.missing()))
+                    .filter(above -> above.isPermanent() && lacks(replica, above.missing()))
                     .map(above -> new ReplicationGap(Kind.SKIPPED, above.missing()));
         }
         return gap;
@@ -69,7 +69,10 @@ public final class ReplicationGaps {
 
     /** {@code gtid_binlog_state}; unlike the position, it does not advance when events are skipped. */
     static Optional<MariaDbGtidSet> binlogState(Instance server) {
-        return Optional.empty();
+        return server.gtid()
+                .binlogState()
+                .filter(MariaDbGtidSet.class::isInstance)
+                .map(MariaDbGtidSet.class::cast);
     }
 
     private static Optional<ReplicationGap> remembered(Member replica) {
@@ -78,7 +81,7 @@ public final class ReplicationGaps {
     }
 
     private static Optional<ReplicationGap> worse(Optional<ReplicationGap> seen, Optional<ReplicationGap> tagged) {
-        return seen.filter(gap -> gap.kind() != Kind.PURGED || tagged.isEmpty()).or(() -> tagged);
+        return seen.filter(gap -> gap.isPermanent() || tagged.isEmpty()).or(() -> tagged);
     }
 
     private static boolean lacks(Member server, GtidSet transactions) {

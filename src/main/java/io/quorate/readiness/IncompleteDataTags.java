@@ -13,7 +13,7 @@ import java.util.List;
 
 /**
  * Tags each replica that is filtered or below a filtered server, so that the missing rows stay known after the filter is
- * removed or the replica is moved. Only an operator removes the tag.
+ * removed or the replica is moved; only an operator removes that tag. {@link GapTags} does the same for gaps.
  */
 public final class IncompleteDataTags {
 
@@ -23,12 +23,14 @@ public final class IncompleteDataTags {
 
     /** The next round repeats a proposal that failed. */
     public static void start(ActorSystem<?> system, ReadModel readModel, ReplicatedLog log) {
-        PeriodicTask.each(EVERY, system, "Tagging of filtered replicas failed", () -> {
+        GapTags gaps = new GapTags();
+        PeriodicTask.each(EVERY, system, "Tagging of incomplete replicas failed", () -> {
             if (readModel.leadership().isLeader()) {
-                readModel
-                        .view()
-                        .clusters()
-                        .forEach(cluster -> missing(cluster.topology()).forEach(log::propose));
+                List<Topology> clusters = readModel.view().clusters().stream()
+                        .map(cluster -> cluster.topology())
+                        .toList();
+                clusters.forEach(cluster -> missing(cluster).forEach(log::propose));
+                gaps.changes(clusters).forEach(log::propose);
             }
         });
     }
@@ -40,7 +42,7 @@ public final class IncompleteDataTags {
                         .filter(member -> !member.annotations().tags().containsKey(IncompleteData.TAG))
                         .filter(member -> IncompleteData.filterBetween(member, primary, topology)
                                 .isPresent()))
-                .map(member -> new NoteChange.PutTag(member.key(), IncompleteData.TAG, "filtered"))
+                .map(member -> new NoteChange.PutTag(member.key(), IncompleteData.TAG, IncompleteData.FILTERED))
                 .toList();
     }
 }

@@ -23,7 +23,8 @@ public final class BlockageReader {
     /** The time of a MySQL applier is the age of its event, so DDL counts as long as soon as it is seen twice. */
     private static final String THREADS = "SELECT user, state FROM information_schema.processlist"
             + " WHERE info LIKE 'STOP SLAVE%' OR info LIKE 'STOP REPLICA%' OR (user = 'system user'"
-            + " AND (state LIKE 'Waiting for %lock' OR state IN ('Waiting for table flush', 'Waiting for disk space',"
+            + " AND (state LIKE 'Waiting for %lock' OR state LIKE 'Waiting for semi-sync ACK%'"
+            + " OR state IN ('Waiting for table flush', 'Waiting for disk space',"
             + " 'altering table', 'copy to tmp table')))";
 
     /** An idle applier with an open transaction only lacks the end of it, and can be stopped. */
@@ -81,7 +82,11 @@ public final class BlockageReader {
         if (!thread.textOrEmpty("user").equals("system user")) {
             return Blockage.STOP_PENDING;
         }
-        return thread.textOrEmpty("state").startsWith("Waiting") ? Blockage.APPLIER_WAITING : Blockage.LONG_TRANSACTION;
+        String state = thread.textOrEmpty("state");
+        if (state.startsWith("Waiting for semi-sync")) {
+            return Blockage.SEMI_SYNC_WAIT;
+        }
+        return state.startsWith("Waiting") ? Blockage.APPLIER_WAITING : Blockage.LONG_TRANSACTION;
     }
 
     /** @param rows of {@link #HELD_LOCKS} */

@@ -51,6 +51,10 @@ record CatchUp(List<Contender> donors, Optional<Reach> reached, long unobtainabl
     /** Whoever has most of what is missing. Each one gives something, so that this ends. */
     private static Optional<Contender> nextDonor(
             Contender candidate, Reach reached, Contenders contenders, RecoveryPolicy policy) {
+        // Its wait would never end, or end without the missing transactions.
+        if (candidate.hasPermanentGap()) {
+            return Optional.empty();
+        }
         return contenders.all().stream()
                 .filter(donor -> !contenders.isIncomparable(donor))
                 .filter(donor -> gain(donor, reached) > 0 && canFeed(donor, candidate, policy))
@@ -79,6 +83,7 @@ record CatchUp(List<Contender> donors, Optional<Reach> reached, long unobtainabl
                 || (policy.constraints().lastResort().allowsFiltered()
                         && candidate.incompleteness().isPresent());
         return isComplete
+                && !donor.hasPermanentGap()
                 && (!donor.hasErrant() || mayPassOnErrant(donor, policy))
                 && (donor.instance().binaryLog().canFeedReplicas()
                         || donor.instance().isBinlogServer())

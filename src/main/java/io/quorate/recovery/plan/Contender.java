@@ -9,6 +9,7 @@ import io.quorate.model.Member;
 import io.quorate.model.PromotionRule;
 import io.quorate.model.ReplicationChannel;
 import io.quorate.model.ReplicationChannel.Positioning;
+import io.quorate.model.ReplicationGap;
 import io.quorate.model.gtid.GtidSet;
 import io.quorate.model.gtid.MariaDbGtid;
 import io.quorate.model.gtid.MariaDbGtidSet;
@@ -27,6 +28,7 @@ import java.util.stream.Collectors;
  * @param log whose binary log it reads, to be compared by its place there; empty where replicas go by GTID
  * @param blockedBy what would delay its promotion
  * @param incompleteness why it may lack rows that its GTID set names
+ * @param gap what it lacks and cannot get by replicating on
  */
 record Contender(
         Member member,
@@ -37,7 +39,8 @@ record Contender(
         Optional<GtidSet> errant,
         Optional<InstanceKey> log,
         Optional<Blockage> blockedBy,
-        Optional<String> incompleteness) {
+        Optional<String> incompleteness,
+        Optional<ReplicationGap> gap) {
 
     InstanceKey key() {
         return member.key();
@@ -63,7 +66,18 @@ record Contender(
                 Optional.empty(),
                 Optional.of(of),
                 blockedBy,
-                incompleteness);
+                incompleteness,
+                gap);
+    }
+
+    Contender withGap(Optional<ReplicationGap> found) {
+        return new Contender(
+                member, instance, channel, wasStopped, executed, errant, log, blockedBy, incompleteness, found);
+    }
+
+    /** Whether it lacks transactions that no catch-up can give it. */
+    boolean hasPermanentGap() {
+        return gap.filter(ReplicationGap::isPermanent).isPresent();
     }
 
     /** The same, with nothing to be compared by. */
@@ -77,7 +91,8 @@ record Contender(
                 Optional.empty(),
                 Optional.empty(),
                 blockedBy,
-                incompleteness);
+                incompleteness,
+                gap);
     }
 
     /** Executed or waiting in relay logs that can still be applied; empty when it does not tell. */
@@ -97,11 +112,23 @@ record Contender(
 
     /**
      * What the relay logs hold. MariaDB throws them away when replication by GTID starts with both threads stopped, so
-     * that what they hold counts only while the SQL thread runs.
+     * that what they hold counts only while the SQL thread runs, or has failed: they are then held back like those of any
+     * broken replica.
      */
     private Optional<GtidSet> waiting() {
-        boolean areGone = instance.version().isMariaDb() && !channel.sqlThread().isRunning();
+        boolean areGone = instance.version().isMariaDb()
+                && !channel.sqlThread().isRunning()
+                && !channel.sqlError().isPresent();
         return areGone ? Optional.empty() : channel.retrievedGtids();
+    }
+
+    /** MariaDB discards these relay logs when the I/O thread is stopped and started again. */
+    boolean losesRelayLogsIfRestarted() {
+        return instance.version().isMariaDb()
+                && channel.usesGtid()
+                && channel.sqlError().isPresent()
+                && !channel.sqlThread().isRunning()
+                && !isApplied();
     }
 
     /** What it has received of the primary's transactions. */

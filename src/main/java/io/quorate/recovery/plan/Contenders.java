@@ -45,7 +45,7 @@ final class Contenders {
                                 .ifPresent(found::add));
             }
         }
-        return inOneMeasure(failure, ofOneFlavor(found));
+        return inOneMeasure(failure, CandidateGaps.mark(failure, ofOneFlavor(found)));
     }
 
     private static Contenders inOneMeasure(PrimaryFailure failure, List<Contender> found) {
@@ -86,10 +86,11 @@ final class Contenders {
                             : ErrantSinceProbe.of(instance, executed, primary),
                     Optional.empty(),
                     reading.blockage(),
-                    IncompleteData.of(member, failure.failedMember(), failure.topology())
+                    IncompleteData.apartFromGaps(member, failure.failedMember(), failure.topology())
                             .or(() -> reading.channel(link).isFiltered()
                                     ? Optional.of("it has had replication filters since the last probe")
-                                    : Optional.empty()));
+                                    : Optional.empty()),
+                    Optional.empty());
         });
     }
 

@@ -54,6 +54,12 @@ public final class DeadPrimaryPlanner {
         Contenders contenders = Contenders.of(failure, latest(failure));
         Judgement judgement = judge(failure, contenders, Measurement.of(Map.of()), false);
         Optional<Refusal> refusal = refusal(failure, contenders, judgement);
+        // A refusal after the freeze would restart the I/O threads, and so delete the transactions that it protects.
+        if (refusal.isEmpty()
+                && contenders.all().stream().anyMatch(Contender::losesRelayLogsIfRestarted)
+                && preview(failure) instanceof Refusal foreseen) {
+            return foreseen;
+        }
         return refusal.<Preparation>map(r -> r)
                 .orElseGet(() -> new FreezeSteps(policy.lost().followPatience(), waitsForAll()).freeze(contenders));
     }
@@ -152,6 +158,16 @@ public final class DeadPrimaryPlanner {
                 contenders.method());
     }
 
+    /**
+     * Why the successor must not be promoted as it is now; empty if it holds all that the plan expects of it.
+     *
+     * @param measurement from which the plan was made
+     * @param successor read after the catch-up
+     */
+    public Optional<String> shortfall(PrimaryFailure failure, Measurement measurement, Reading successor) {
+        return CompletenessCheck.shortfall(Contenders.of(failure, measurement.readings()), successor, policy);
+    }
+
     /** Closes the failed primary for everybody, to be done before another server takes writes while it answers. */
     public Plan close(PrimaryFailure failure) {
         return new PromotionSteps(policy, failure).closing();
@@ -221,6 +237,10 @@ public final class DeadPrimaryPlanner {
             String tried = measurement.ruledOut().get(contender.key());
             if (tried != null) {
                 against.add(Objection.firm(tried));
+            }
+            String stall = measurement.stalled().get(contender.key());
+            if (stall != null) {
+                against.add(new Objection(stall, Drawback.STALLED));
             }
             if (measurement.connecting().contains(contender.key())) {
                 against.add(Objection.firm("its I/O thread cannot be stopped yet"));

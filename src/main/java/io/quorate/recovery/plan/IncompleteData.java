@@ -4,6 +4,8 @@ import io.quorate.model.Instance;
 import io.quorate.model.InstanceKey;
 import io.quorate.model.Member;
 import io.quorate.model.ReplicationChannel;
+import io.quorate.model.ReplicationGap;
+import io.quorate.model.ReplicationGaps;
 import io.quorate.model.Topology;
 import java.util.HashSet;
 import java.util.Optional;
@@ -11,27 +13,55 @@ import java.util.Set;
 
 /**
  * Finds replicas whose GTID set overstates their data. A filter drops rows but keeps the transaction's GTID, on the filtered
- * server and on every server below it.
+ * server and on every server below it. Skipped transactions leave a {@link ReplicationGap}.
  */
 public final class IncompleteData {
 
-    /** Marks a server that was seen filtered: removing the filter does not bring the rows back. */
-    public static final String TAG = "incomplete-data";
+    /** Marks a server that was seen filtered or with a gap: removing the cause does not bring the rows back. */
+    public static final String TAG = ReplicationGap.TAG;
+
+    /** The tag's value for a server that was seen filtered. */
+    public static final String FILTERED = "filtered";
 
     private IncompleteData() {}
 
     /** Why the tables or the binary log of the replica may lack rows of the source; empty when no reason is known. */
     public static Optional<String> of(Member replica, Member source, Topology topology) {
+        return ReplicationGaps.of(replica, topology)
+                .filter(gap -> gap.isPermanent() && !sharesGaps(source, topology))
+                .map(ReplicationGap::describe)
+                .or(() -> apartFromGaps(replica, source, topology));
+    }
+
+    /** Whether the source is an intermediate one with a gap of its own, so that its replicas are no worse than it. */
+    static boolean sharesGaps(Member source, Topology topology) {
+        return isIntermediate(source)
+                && ReplicationGaps.of(source, topology)
+                        .filter(ReplicationGap::isPermanent)
+                        .isPresent();
+    }
+
+    /** The reasons that {@code AllowFilteredPromotion} tolerates. */
+    static Optional<String> apartFromGaps(Member replica, Member source, Topology topology) {
         // The tag compares a replica with the primary; an intermediate source may lack the same rows.
-        boolean isTagged = replica.annotations().tags().containsKey(TAG)
-                && (source.depth() == 0
-                        || source.isCoPrimary()
-                        || !source.annotations().tags().containsKey(TAG));
+        Optional<String> tag = Optional.ofNullable(replica.annotations().tags().get(TAG))
+                .filter(value -> ReplicationGap.tagged(replica.annotations()).isEmpty())
+                .filter(value ->
+                        !isIntermediate(source) || !source.annotations().tags().containsKey(TAG));
         return filterBetween(replica, source, topology)
                 .or(() -> binlogFilter(replica, source))
-                .or(() -> isTagged
-                        ? Optional.of("it was filtered earlier; restore its data, then remove its tag " + TAG)
-                        : Optional.empty());
+                .or(() -> tag.map(IncompleteData::describeTag));
+    }
+
+    private static boolean isIntermediate(Member source) {
+        return source.depth() > 0 && !source.isCoPrimary();
+    }
+
+    private static String describeTag(String value) {
+        String cause = value.equals(FILTERED)
+                ? "it was filtered earlier"
+                : "it is marked as " + (value.isEmpty() ? "incomplete" : "'" + value + "'");
+        return cause + "; restore its data, then remove its tag " + TAG;
     }
 
     /** The filter that keeps rows of the source from the replica now. */

@@ -15,18 +15,30 @@ import java.util.TreeMap;
  * @param ruledOut those that were tried and could not be promoted, with the reason; they may still follow
  * @param connecting those that were read although their I/O thread could not be stopped, usually because it is connecting
  *     to the failed primary
+ * @param stalled those whose catch-up made no progress, with the state of their threads
  */
 public record Measurement(
         Map<InstanceKey, Reading> readings,
         Map<InstanceKey, String> failures,
         Map<InstanceKey, String> ruledOut,
-        Set<InstanceKey> connecting) {
+        Set<InstanceKey> connecting,
+        Map<InstanceKey, String> stalled) {
 
     public Measurement {
         readings = Map.copyOf(readings);
         failures = Map.copyOf(failures);
         ruledOut = Map.copyOf(ruledOut);
         connecting = Set.copyOf(connecting);
+        stalled = Map.copyOf(stalled);
+    }
+
+    /** Before any catch-up has stalled. */
+    public Measurement(
+            Map<InstanceKey, Reading> readings,
+            Map<InstanceKey, String> failures,
+            Map<InstanceKey, String> ruledOut,
+            Set<InstanceKey> connecting) {
+        this(readings, failures, ruledOut, connecting, Map.of());
     }
 
     public static Measurement of(Map<InstanceKey, Reading> readings) {
@@ -39,14 +51,14 @@ public record Measurement(
         current.keySet().removeAll(failures.keySet());
         Map<InstanceKey, String> gone = new TreeMap<>(failures);
         gone.putAll(fresh.failures);
-        return new Measurement(current, gone, ruledOut, fresh.connecting);
+        return new Measurement(current, gone, ruledOut, fresh.connecting, stalled);
     }
 
     /** With a newer reading of one replica. */
     public Measurement with(Reading newer) {
         Map<InstanceKey, Reading> changed = new TreeMap<>(readings);
         changed.put(newer.key(), newer);
-        return new Measurement(changed, failures, ruledOut, connecting);
+        return new Measurement(changed, failures, ruledOut, connecting, stalled);
     }
 
     /** With what blocks each replica; one whose I/O thread did not stop is blocked by that. */
@@ -55,7 +67,7 @@ public record Measurement(
         connecting.forEach(
                 key -> marked.computeIfPresent(key, (k, reading) -> reading.blockedBy(Blockage.STOP_PENDING)));
         blockages.forEach((key, cause) -> marked.computeIfPresent(key, (k, reading) -> reading.blockedBy(cause)));
-        return new Measurement(marked, failures, ruledOut, connecting);
+        return new Measurement(marked, failures, ruledOut, connecting, stalled);
     }
 
     /** As if nothing blocked this replica and its I/O thread had stopped. */
@@ -64,14 +76,19 @@ public record Measurement(
         changed.computeIfPresent(key, (k, reading) -> new Reading(k, reading.channels(), reading.executed()));
         Set<InstanceKey> others = new HashSet<>(connecting);
         others.remove(key);
-        return new Measurement(changed, failures, ruledOut, others);
+        return new Measurement(changed, failures, ruledOut, others, stalled);
     }
 
     /** This one is alive, but is not to be tried again. */
     public Measurement rulingOut(InstanceKey key, String reason) {
         Map<InstanceKey, String> more = new TreeMap<>(ruledOut);
         more.put(key, reason);
-        return new Measurement(readings, failures, more, connecting);
+        return new Measurement(readings, failures, more, connecting, stalled);
+    }
+
+    /** With these replicas, and no others, counted as stalled. */
+    public Measurement withStalled(Map<InstanceKey, String> states) {
+        return new Measurement(readings, failures, ruledOut, connecting, states);
     }
 
     /** This one has gone. */
@@ -80,6 +97,6 @@ public record Measurement(
         left.remove(key);
         Map<InstanceKey, String> more = new TreeMap<>(failures);
         more.put(key, reason);
-        return new Measurement(left, more, ruledOut, connecting);
+        return new Measurement(left, more, ruledOut, connecting, stalled);
     }
 }

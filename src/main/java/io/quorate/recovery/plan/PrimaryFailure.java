@@ -53,6 +53,11 @@ public record PrimaryFailure(
         return new PrimaryFailure(topology, failed, designated, seen, Set.copyOf(replicas), partner, written);
     }
 
+    /** The same with newer facts about its servers. */
+    public PrimaryFailure withTopology(Topology changed) {
+        return new PrimaryFailure(changed, failed, designated, seen, cutOff, partner, written);
+    }
+
     /** The same after another look at the replicas. */
     public PrimaryFailure seenAnew(Map<InstanceKey, Reading> readings) {
         return new PrimaryFailure(topology, failed, designated, readings, cutOff, partner, written);

@@ -74,8 +74,13 @@ public final class ProbeSkew {
         GtidState gtid = replica.gtid();
         GtidSet advanced = executed.get().union(newest.subtract(received));
         return member.observation()
-                .with(replica.withGtid(
-                        new GtidState(gtid.mode(), Optional.of(advanced), gtid.purged(), gtid.errant())));
+                .with(replica.withGtid(new GtidState(
+                        gtid.mode(),
+                        Optional.of(advanced),
+                        gtid.purged(),
+                        gtid.errant(),
+                        gtid.logStart(),
+                        gtid.binlogState())));
     }
 
     private static boolean isBehind(Member replica, GtidSet received, Member source) {

@@ -1,15 +1,21 @@
 package io.quorate.recovery.plan;
 
+import io.quorate.model.ApplierSettings;
 import io.quorate.model.Instance;
 import io.quorate.model.Member;
 import io.quorate.model.Place;
 import io.quorate.model.Privileges;
 import io.quorate.model.PromotionRule;
+import io.quorate.model.ReplicationGap;
+import io.quorate.model.gtid.GtidSource;
+import io.quorate.model.gtid.OracleGtidSet;
 import io.quorate.recovery.plan.RecoveryPolicy.Constraints;
 import io.quorate.recovery.plan.RecoveryPolicy.RelayLogs;
 import io.quorate.settings.RecoveryKeys;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
+import java.util.Set;
 
 /** Who may be promoted: the operator's constraints and what a primary must be able to do, as one list of objections. */
 final class Promotability {
@@ -17,6 +23,8 @@ final class Promotability {
     private final Member failed;
     private final Constraints constraints;
     private final Majority majority;
+    private final Optional<Reach> total;
+    private final boolean hasCompleteCandidate;
     private final boolean makesWritable;
     private final boolean mayLagBeOverridden;
 
@@ -26,18 +34,25 @@ final class Promotability {
         this.constraints = policy.constraints();
         this.makesWritable = policy.promotion().isApplied();
         this.mayLagBeOverridden = !failure.isWantedByRule();
-        this.majority = Majority.of(
-                contenders.instances(),
-                contenders.all().stream()
-                        .filter(contender -> ownObjections(contender).stream().noneMatch(Objection::bars))
-                        .map(Contender::instance)
-                        .toList());
+        this.total = contenders.total();
+        List<Instance> candidates = contenders.all().stream()
+                .filter(contender -> !contender.hasPermanentGap())
+                .filter(contender -> ownObjections(contender).stream().noneMatch(Objection::bars))
+                .map(Contender::instance)
+                .toList();
+        this.hasCompleteCandidate = !candidates.isEmpty();
+        this.majority = Majority.of(contenders.instances(), candidates);
     }
 
     /** All there is against this replica, once it was measured; empty when it may be promoted. */
     List<Objection> objections(Contender contender) {
         List<Objection> found = standing(contender);
         addBacklogObjection(contender, found);
+        if (contender.gap().isEmpty() && lacksOwnTransactions(contender)) {
+            found.add(new Objection(
+                    "it lacks transactions that it wrote itself, and skips them unless its server_id has changed",
+                    Drawback.BLEMISH));
+        }
         contender
                 .downtime()
                 .ifPresent(downtime ->
@@ -49,7 +64,26 @@ final class Promotability {
     List<Objection> standing(Contender contender) {
         List<Objection> found = ownObjections(contender);
         addMinorityObjections(contender.instance(), found);
+        contender.gap().map(this::ofGap).ifPresent(found::add);
         return found;
+    }
+
+    /** An operator may accept a gap only where no complete replica can be promoted. */
+    private Objection ofGap(ReplicationGap gap) {
+        if (!gap.isPermanent()) {
+            return new Objection(gap.describe(), Drawback.BLEMISH);
+        }
+        return hasCompleteCandidate ? Objection.firm(gap.describe()) : Objection.overridable(gap.describe());
+    }
+
+    /** MySQL's GTIDs name the writer's UUID, but not the server ID that decides whether its events are skipped. */
+    private boolean lacksOwnTransactions(Contender contender) {
+        return total.orElse(null) instanceof Reach.Transactions all
+                && all.set() instanceof OracleGtidSet held
+                && GtidSource.parseUuid(contender.instance().serverUuid())
+                        .flatMap(
+                                own -> contender.receivedGtids().map(has -> !has.contains(held.onlyUuids(Set.of(own)))))
+                        .orElse(false);
     }
 
     /** Those that do not depend on the other replicas. */
@@ -60,6 +94,7 @@ final class Promotability {
         addPlaceObjections(contender.member(), found);
         addProgressObjections(contender, found);
         addPrivilegeObjection(contender.instance(), found);
+        addSettingObjections(contender.instance(), found);
         contender.incompleteness().map(this::incomplete).ifPresent(found::add);
         contender.blockedBy().ifPresent(by -> found.add(new Objection(by.describe(), Drawback.BLOCKED)));
         return found;
@@ -78,6 +113,15 @@ final class Promotability {
                 ? new Objection(reason, Drawback.FILTERED)
                 : Objection.firm(
                         reason + " (" + constraints.decider(RecoveryKeys.ALLOW_FILTERED_PROMOTION) + " is off)");
+    }
+
+    private static void addSettingObjections(Instance instance, List<Objection> found) {
+        ApplierSettings.skipping(instance)
+                .ifPresent(setting ->
+                        found.add(new Objection("its applier can skip changes (" + setting + ")", Drawback.BLEMISH)));
+        if (instance.settings().isOn("offline_mode")) {
+            found.add(new Objection("it refuses clients (offline_mode is ON)", Drawback.BLOCKED));
+        }
     }
 
     private void addPrivilegeObjection(Instance instance, List<Objection> found) {

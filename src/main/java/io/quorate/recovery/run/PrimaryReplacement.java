@@ -7,9 +7,13 @@ import io.quorate.model.Member;
 import io.quorate.model.RecoveryKind;
 import io.quorate.model.RecoveryRecord;
 import io.quorate.model.SemiSync;
+import io.quorate.mysql.ReplicationStatus;
 import io.quorate.operations.executor.PlanReport;
 import io.quorate.operations.executor.ServerStepsReport;
 import io.quorate.operations.plan.Plan;
+import io.quorate.operations.plan.Stage;
+import io.quorate.operations.plan.Step;
+import io.quorate.operations.plan.Strand;
 import io.quorate.recovery.plan.CompletionPlanner;
 import io.quorate.recovery.plan.DeadPrimaryPlanner;
 import io.quorate.recovery.plan.Freeze;
@@ -17,11 +21,15 @@ import io.quorate.recovery.plan.Measurement;
 import io.quorate.recovery.plan.PrimaryFailure;
 import io.quorate.recovery.plan.Reading;
 import io.quorate.recovery.plan.RecoveryPlan;
+import io.quorate.recovery.plan.SemiSyncRelease;
+import io.quorate.recovery.plan.StalledCatchUp;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
@@ -103,6 +111,9 @@ public final class PrimaryReplacement implements Repair {
 
     @Override
     public Optional<RecoveryRecord.Result> refusal() {
+        if (QueryRetry.isNeeded(failure.topology(), failure.failed(), place.policy())) {
+            return Optional.empty();
+        }
         return planner.prepare(failure)
                 .foldPreparation(freeze -> Optional.empty(), refusal -> Optional.of(exits.refused(refusal)));
     }
@@ -179,6 +190,13 @@ public final class PrimaryReplacement implements Repair {
 
     private CompletionStage<Repaired> inspect() {
         enter(ReplacementPhase.INSPECT);
+        return QueryRetry.run(place, failure.topology(), failure.failed()).thenCompose(topology -> {
+            failure = failure.withTopology(topology);
+            return inspectReplicas();
+        });
+    }
+
+    private CompletionStage<Repaired> inspectReplicas() {
         planner.prepare(failure)
                 .foldPreparation(undertakings::cutOff, refusal -> CompletableFuture.completedStage(null));
         return readReplicas().thenCompose(seen -> {
@@ -224,7 +242,8 @@ public final class PrimaryReplacement implements Repair {
         Measurement silent = new Measurement(Map.of(), seen.failures(), Map.of(), Set.of());
         return planner.prepare(failure)
                 .foldPreparation(
-                        freeze -> onceIntentIsStored(() -> stopLivingPrimary(() -> freeze(freeze, silent))),
+                        freeze -> onceIntentIsStored(() ->
+                                stopLivingPrimary(() -> releaseAppliers().thenCompose(done -> freeze(freeze, silent)))),
                         refusal -> exits.refusedBeforeFreeze(failure, refusal));
     }
 
@@ -246,10 +265,21 @@ public final class PrimaryReplacement implements Repair {
         });
     }
 
+    /** The replicas still count as blocked: their backlog may be long. */
+    private CompletionStage<Void> releaseAppliers() {
+        Plan release = SemiSyncRelease.plan(failure.topology(), blocked);
+        if (release.isEmpty()) {
+            return CompletableFuture.completedFuture(null);
+        }
+        return place.run(release)
+                .thenAccept(report -> failure = SemiSyncRelease.after(failure, Progress.changed(report)));
+    }
+
     private CompletionStage<Repaired> freeze(Freeze freeze, Measurement before) {
         enter(ReplacementPhase.FREEZE);
-        Plan plan = freeze.withoutDraining(blocked.keySet())
-                .planWithout(before.failures().keySet());
+        Set<InstanceKey> stuck = new HashSet<>(blocked.keySet());
+        stuck.addAll(before.stalled().keySet());
+        Plan plan = freeze.withoutDraining(stuck).planWithout(before.failures().keySet());
         return place.run(plan).thenCompose(report -> {
             progress.took(report);
             if (report.fenced().isPresent()) {
@@ -334,12 +364,28 @@ public final class PrimaryReplacement implements Repair {
                         "writes are unavailable until this step finishes: " + step.key() + ": " + step.describe()));
         place.recordAll(notes);
         PrimaryReturnPoll poll = oldPrimary.pollForReturn();
-        return place.runGuarded(plan.catchUp(), poll)
-                .whenComplete((report, error) -> poll.close())
+        CatchUpWatch watch =
+                CatchUpWatch.start(place, new StalledCatchUp(planner, failure, plan), attempt.measurement());
+        return place.runGuarded(plan.catchUp(), poll.and(watch))
+                .whenComplete((report, error) -> {
+                    poll.close();
+                    watch.close();
+                })
                 .thenCompose(report -> poll.evidence()
                         .filter(back -> !report.isDone() && report.fenced().isEmpty())
                         .map(back -> exits.primaryBackDuringCatchUp(back, report, attempt.freeze()))
+                        .or(() -> watch.alternative()
+                                .filter(other -> !report.isDone())
+                                .map(other -> giveWay(other, report, attempt.freeze())))
                         .orElseGet(() -> afterSteps(report, attempt, done -> afterCatchUp(done, report))));
+    }
+
+    /** @param stalled the latest readings, with the stalled candidate marked */
+    private CompletionStage<Repaired> giveWay(Measurement stalled, PlanReport report, Freeze freeze) {
+        exits.tookPromotionSteps(report);
+        blocked = new HashMap<>();
+        stalled.readings().forEach((key, reading) -> reading.blockage().ifPresent(cause -> blocked.put(key, cause)));
+        return freeze(freeze, stalled);
     }
 
     private CompletionStage<Repaired> afterCatchUp(Attempt attempt, PlanReport report) {
@@ -375,6 +421,23 @@ public final class PrimaryReplacement implements Repair {
 
     private CompletionStage<Repaired> promote(Attempt attempt) {
         enter(ReplacementPhase.PROMOTE);
+        InstanceKey key = attempt.plan().successor();
+        Plan read = Plan.of(Stage.of(
+                "Check that " + key + " is complete",
+                Strand.of(key, Strand.IfItFails.ABORT, new Step.ReadPositions(key))));
+        return runOnCandidate(read, attempt, this::promoteIfComplete);
+    }
+
+    private CompletionStage<Repaired> promoteIfComplete(Attempt attempt) {
+        InstanceKey key = attempt.plan().successor();
+        ReplicationStatus now = Objects.requireNonNull(attempt.done().readings().get(key));
+        Optional<String> shortfall =
+                planner.shortfall(failure, attempt.measurement(), new Reading(key, now.channels(), now.executed()));
+        if (shortfall.isPresent()) {
+            progress.error(key + ": " + shortfall.get());
+            place.record("not promoted: " + key + ": " + shortfall.get());
+            return freeze(attempt.freeze(), attempt.measurement().rulingOut(key, shortfall.get()));
+        }
         return onceIntentIsStored(() -> runOnCandidate(attempt.plan().promotion(), attempt, this::makeWritable));
     }
 

@@ -17,6 +17,7 @@ import io.quorate.recovery.plan.PrimaryFailure;
 import io.quorate.recovery.plan.PromotionPoint;
 import io.quorate.recovery.plan.RecoveryPlan;
 import io.quorate.recovery.plan.RecoveryPolicy;
+import io.quorate.recovery.plan.RestartedReplicas;
 import io.quorate.recovery.run.Repair.Repaired;
 import java.util.ArrayList;
 import java.util.List;
@@ -53,6 +54,7 @@ final class Regrouping {
         place.recordSinceBegun(successor + " is promoted");
         OldPrimary.close(place.with(), plan.fencing(), place.tenure(), place::record);
         plan.lossNotes().forEach(progress::error);
+        RestartedReplicas.of(failure).warnings().forEach(progress::error);
         progress.without(plan.loss());
         plan.lost().forEach(progress::lose);
         RecoveryServices with = place.with();
@@ -198,20 +200,35 @@ final class Regrouping {
 
     private RecoveryRecord.Result succeeded(PrimaryFailure failure, RecoveryPlan plan, BinlogCoordinates coordinates) {
         String alias = HookContexts.aliasOf(failure.topology().member(plan.successor()));
-        return progress.succeeded(plan, alias, coordinates).failing(missingCommits(failure, plan));
+        return progress.succeeded(plan, alias, coordinates)
+                .failing(missingCommits(failure, plan))
+                .failing(RestartedReplicas.of(failure).failures());
     }
 
-    /** Empty if nothing stays on a replica, or semi-sync rules out that a client saw it committed. */
+    /** Empty if no replica is known to keep missing transactions, or semi-sync rules out that a client saw them commit. */
     private static List<String> missingCommits(PrimaryFailure failure, RecoveryPlan plan) {
-        if (!plan.leavesBehind()
-                || StallPolicy.needsOneOf(
-                        failure.topology(),
-                        failure.failed(),
-                        replica -> replica.isLastCheckValid() && !plan.lost().containsKey(replica.key()))) {
+        List<InstanceKey> restarted = RestartedReplicas.of(failure).keys();
+        if (StallPolicy.needsOneOf(
+                failure.topology(),
+                failure.failed(),
+                replica -> replica.isLastCheckValid()
+                        && !plan.lost().containsKey(replica.key())
+                        && !restarted.contains(replica.key()))) {
             return List.of();
         }
-        return List.of(
-                plan.successor() + " is promoted but lacks transactions that only " + plan.holders()
-                        + " received. Save them from the relay logs or tables there before repointing or restarting those replicas");
+        if (plan.leavesBehind()) {
+            return List.of(
+                    plan.successor() + " is promoted but lacks transactions that only " + plan.holders()
+                            + " received. Save them from the relay logs or tables there before repointing or restarting those replicas");
+        }
+        boolean hasUnreachableReplica = failure.topology().replicasOf(failure.failed()).stream()
+                .anyMatch(replica -> !replica.isLastCheckValid());
+        return plan.loss().filter(loss -> hasUnreachableReplica).stream()
+                .map(
+                        loss -> plan.successor()
+                                + " is promoted but lacks transactions that an unreachable replica may hold: "
+                                + loss.transactions() + ". Save them from there or from " + failure.failed()
+                                + " before rebuilding those servers; FailMasterPromotionOnKnownLoss refuses such a failover")
+                .toList();
     }
 }

@@ -13,7 +13,7 @@ enum ReplacementPhase {
     CATCH_UP,
     /** Runs the fencing hooks. The last phase after which the replicas can return to the old primary. */
     FENCE,
-    /** Resets the candidate's replication. */
+    /** Checks that the candidate is complete, and resets its replication. */
     PROMOTE,
     MAKE_WRITABLE,
     /** Publishes the new primary, repoints the replicas and checks that commits work. */

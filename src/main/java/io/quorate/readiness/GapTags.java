@@ -1,0 +1,115 @@
+package io.quorate.readiness;
+
+import io.quorate.model.Instance;
+import io.quorate.model.InstanceKey;
+import io.quorate.model.Member;
+import io.quorate.model.ReplicationGap;
+import io.quorate.model.ReplicationGaps;
+import io.quorate.model.Topology;
+import io.quorate.recovery.plan.IncompleteData;
+import io.quorate.statemachine.NoteChange;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+
+/**
+ * Records gaps in the {@code incomplete-data} tag, because probes do not keep showing them: a MariaDB position moves past a gap,
+ * and a MySQL replica that lags has not read to the end of its source's log. Removes such a tag once the gap is provably
+ * filled.
+ */
+final class GapTags {
+
+    /** A gap, and the probe that first showed it. */
+    private record Sighting(ReplicationGap gap, Optional<Instant> probed) {}
+
+    private Map<InstanceKey, Sighting> sightings = Map.of();
+
+    /** The last probes of MariaDB servers without a source; a restored server shows its real position only then. */
+    private Map<InstanceKey, Instance> unattached = Map.of();
+
+    /** Call with all clusters, once per round. */
+    synchronized List<NoteChange> changes(Collection<Topology> clusters) {
+        Map<InstanceKey, Sighting> seen = new HashMap<>();
+        Map<InstanceKey, Instance> alone = new HashMap<>();
+        List<NoteChange> changes = new ArrayList<>();
+        for (Topology topology : clusters) {
+            for (Member member : topology.members()) {
+                if (!member.isLastCheckValid()) {
+                    continue;
+                }
+                Instance server = member.instance().orElseThrow();
+                Optional<ReplicationGap> skipped = skippedOnAttaching(member, server, topology);
+                if (!server.isReplica() && server.version().isMariaDb()) {
+                    alone.put(member.key(), server);
+                } else if (skipped.isPresent() && !member.annotations().tags().containsKey(ReplicationGap.TAG)) {
+                    // Kept until the tag is stored, since a proposal can fail.
+                    alone.put(member.key(), unattached.getOrDefault(member.key(), server));
+                }
+                Optional<ReplicationGap> confirmed = confirmed(member, topology, seen);
+                change(member, server, topology, confirmed.or(() -> skipped)).ifPresent(changes::add);
+            }
+        }
+        sightings = seen;
+        unattached = alone;
+        return changes;
+    }
+
+    /**
+     * A probe reads several values one after the other, so a gap counts when a second probe also lacks the transactions. A
+     * MariaDB replica may skip its own events before that probe, and is tagged at once.
+     */
+    private Optional<ReplicationGap> confirmed(Member member, Topology topology, Map<InstanceKey, Sighting> seen) {
+        Optional<ReplicationGap> gap =
+                ReplicationGaps.observed(member, topology).filter(ReplicationGap::isPermanent);
+        if (gap.isEmpty() || gap.get().kind() == ReplicationGap.Kind.OWN_SERVER_ID) {
+            return gap;
+        }
+        Sighting before = sightings.get(member.key());
+        Sighting now = new Sighting(gap.get(), member.observation().lastSeen());
+        seen.put(member.key(), now);
+        return gap.filter(found -> before != null
+                && !before.probed().equals(now.probed())
+                && found.missing().contains(before.gap().missing()));
+    }
+
+    /** A restored MariaDB server with an empty binary log can skip its own events between two probes. */
+    private Optional<ReplicationGap> skippedOnAttaching(Member member, Instance server, Topology topology) {
+        return Optional.ofNullable(unattached.get(member.key()))
+                .filter(before -> before.serverId() == server.serverId()
+                        && before.uptime().compareTo(server.uptime()) <= 0)
+                .flatMap(before -> topology.sourceOf(member.key())
+                        .flatMap(Member::instance)
+                        .flatMap(source -> source.gtid().executed())
+                        .flatMap(offered -> ReplicationGaps.ofOwnServerId(before, offered)))
+                .filter(gap -> !gap.isFilledOn(server));
+    }
+
+    /** A server with a second reason for its tag gets one that only an operator removes. */
+    private static Optional<NoteChange> change(
+            Member member, Instance server, Topology topology, Optional<ReplicationGap> found) {
+        Optional<ReplicationGap> tagged = ReplicationGap.tagged(member.annotations());
+        if (tagged.isEmpty()) {
+            boolean hasOtherReason = member.annotations().tags().containsKey(ReplicationGap.TAG);
+            return found.map(gap -> put(member, hasOtherReason ? ReplicationGap.unnamed() : gap));
+        }
+        if (tagged.get().missing().isEmpty()) {
+            return Optional.empty();
+        }
+        if (topology.primary()
+                .flatMap(primary -> IncompleteData.filterBetween(member, primary, topology))
+                .isPresent()) {
+            return Optional.of(put(member, ReplicationGap.unnamed()));
+        }
+        return tagged.filter(gap -> gap.isFilledOn(server))
+                .map(filled -> found.map(gap -> put(member, gap))
+                        .orElseGet(() -> new NoteChange.DeleteTag(member.key(), ReplicationGap.TAG)));
+    }
+
+    private static NoteChange put(Member member, ReplicationGap gap) {
+        return new NoteChange.PutTag(member.key(), ReplicationGap.TAG, gap.tagValue());
+    }
+}

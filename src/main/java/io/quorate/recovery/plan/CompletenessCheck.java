@@ -1,0 +1,50 @@
+package io.quorate.recovery.plan;
+
+import io.quorate.model.ReplicationChannel;
+import io.quorate.model.gtid.GtidSet;
+import io.quorate.model.gtid.OracleGtidSet;
+import java.util.List;
+import java.util.Optional;
+
+/**
+ * The last check before a promotion. The end of a wait proves nothing: {@code MASTER_GTID_WAIT} compares only sequence
+ * numbers, and the candidate may have restarted since.
+ */
+final class CompletenessCheck {
+
+    private CompletenessCheck() {}
+
+    /** What the successor lacks of all that it received itself or could copy from the other replicas. */
+    static Optional<String> shortfall(Contenders frozen, Reading now, RecoveryPolicy policy) {
+        Contender successor = frozen.all().stream()
+                .filter(candidate -> candidate.key().equals(now.key()))
+                .findFirst()
+                .orElseThrow();
+        if (CatchUp.of(successor, frozen, policy).reached().orElse(null) instanceof Reach.Transactions expected) {
+            return lacking(expected.set(), now, frozen);
+        }
+        ReplicationChannel before = successor.channel();
+        ReplicationChannel after = now.channel(before);
+        boolean wentBack = after.source().equals(before.source())
+                && after.executedCoordinates().compareTo(before.executedCoordinates()) < 0;
+        return wentBack
+                ? Optional.of("its position went back from " + before.executedCoordinates() + " to "
+                        + after.executedCoordinates())
+                : Optional.empty();
+    }
+
+    private static Optional<String> lacking(GtidSet expected, Reading now, Contenders frozen) {
+        GtidSet missing = expected.subtract(now.executed().orElse(OracleGtidSet.empty()));
+        if (missing.isEmpty()) {
+            return Optional.empty();
+        }
+        List<String> holders = frozen.all().stream()
+                .filter(replica -> replica.receivedGtids()
+                        .filter(has -> has.contains(missing))
+                        .isPresent())
+                .map(replica -> replica.key().toString())
+                .toList();
+        return Optional.of("after its catch-up it still lacks " + missing.toLine()
+                + (holders.isEmpty() ? "" : ", received by " + String.join(", ", holders)));
+    }
+}

@@ -1,0 +1,128 @@
+package io.quorate.recovery.run;
+
+import akka.actor.testkit.typed.javadsl.ActorTestKit;
+import akka.actor.testkit.typed.javadsl.TestProbe;
+import io.quorate.hooks.HookResult;
+import io.quorate.model.Annotations;
+import io.quorate.model.ClusterFilter;
+import io.quorate.model.FailureSummary;
+import io.quorate.model.InstanceKey;
+import io.quorate.model.Member;
+import io.quorate.model.Observation;
+import io.quorate.model.ProbeFailure;
+import io.quorate.model.PromotionRule;
+import io.quorate.model.RecoveryKind;
+import io.quorate.model.RecoveryRecord;
+import io.quorate.model.Secret;
+import io.quorate.model.Topology;
+import io.quorate.mysql.ServerGateway;
+import io.quorate.mysql.Settings;
+import io.quorate.mysql.jdbc.JdbcServerGateways;
+import io.quorate.mysql.sql.ServerException;
+import io.quorate.policy.Policies;
+import io.quorate.recovery.plan.RecoveryPolicy;
+import io.quorate.recovery.run.actor.Recovery;
+import io.quorate.sandbox.SandboxServer;
+import java.time.Duration;
+import java.time.Instant;
+import java.time.InstantSource;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+
+/** Probes real servers and runs one failover on them, without a node. */
+final class RealRecovery implements AutoCloseable {
+
+    static final Duration PATIENCE = Duration.ofSeconds(90);
+
+    private final ActorTestKit kit = ActorTestKit.create();
+    private final ExecutorService blocking = Executors.newCachedThreadPool();
+    private final JdbcServerGateways gateways = new JdbcServerGateways(settings(), InstantSource.system());
+    private final FakeLog log = new FakeLog();
+
+    /** Probes the primary first. */
+    Topology probe(SandboxServer primary, SandboxServer preferred, SandboxServer other) throws ServerException {
+        List<Observation> observations = new ArrayList<>();
+        for (SandboxServer server : List.of(primary, preferred, other)) {
+            try (ServerGateway line = gateways.forOperations(server.key())) {
+                Instant began = Instant.now();
+                observations.add(Observation.unprobed(server.key()).seen(line.probe(), began, Instant.now()));
+            }
+        }
+        Annotations prefer = new Annotations(
+                Optional.empty(),
+                Optional.empty(),
+                Optional.empty(),
+                Optional.of(PromotionRule.PREFER),
+                new TreeMap<>(),
+                "");
+        return Topology.of(
+                primary.key().toString(), observations, key -> key.equals(preferred.key()) ? prefer : Annotations.NONE);
+    }
+
+    /** Kills the primary and recovers from these last probes. */
+    RecoveryRecord.Result failOver(SandboxServer primary, Topology probed) {
+        primary.kill();
+        InstanceKey failed = primary.key();
+        Instant now = Instant.now();
+        ProbeFailure killed = new ProbeFailure(ProbeFailure.Kind.REFUSED, "killed", false);
+        Topology topology = Topology.of(
+                probed.name(),
+                probed.members().stream()
+                        .map(Member::observation)
+                        .map(seen -> seen.key().equals(failed) ? seen.failed(killed, now, now) : seen)
+                        .toList(),
+                key -> probed.member(key).orElseThrow().annotations());
+        List<InstanceKey> replicas =
+                topology.replicasOf(failed).stream().map(Member::key).toList();
+        FailureSummary failure = new FailureSummary(
+                failed, "DeadMaster", "", List.of(), topology.name(), "", "", true, false, replicas, "");
+        RecoveryServices services = new RecoveryServices(
+                "n1",
+                log,
+                gateways,
+                (point, context, listener) -> HookResult.of(point, List.of()),
+                Policies.everywhere(
+                        RecoveryPolicy.DEFAULT.with(RecoveryPolicy.Scope.DEFAULT.withPrimaries(ClusterFilter.ALL))),
+                "mysql/master",
+                blocking,
+                blocking,
+                new WorkInProgress(),
+                InstantSource.system());
+        TestProbe<Ended> ended = kit.createTestProbe();
+        Assignment assignment =
+                Assignment.automatic(Incident.UID, failure, Optional.of(RecoveryKind.PRIMARY), topology);
+        kit.spawn(Recovery.create(assignment, services, ended.ref()));
+        try {
+            return Incident.result(ended.receiveMessage(PATIENCE));
+        } finally {
+            timeline().forEach(System.out::println);
+        }
+    }
+
+    List<String> timeline() {
+        return log.steps(Incident.UID);
+    }
+
+    @Override
+    public void close() {
+        kit.shutdownTestKit();
+        blocking.shutdownNow();
+    }
+
+    /** All servers have the same host name, so keys stay as they are written. */
+    private static Settings settings() {
+        Settings.Names names = Settings.Names.DEFAULT;
+        return Settings.withAccount("quorate", Secret.of("quorate"))
+                .with(new Settings.Names(
+                        names.resolve(),
+                        Settings.Names.OwnName.AS_CONNECTED,
+                        names.reject(),
+                        names.expiry(),
+                        names.dnsLimit(),
+                        names.defaultPort()));
+    }
+}
