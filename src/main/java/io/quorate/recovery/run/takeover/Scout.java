@@ -10,6 +10,7 @@ import io.quorate.mysql.ChannelSettings;
 import io.quorate.mysql.sql.ServerException;
 import io.quorate.operations.executor.ServerConnections;
 import io.quorate.operations.run.FreshLook;
+import io.quorate.operations.run.PurgedGtids;
 import io.quorate.recovery.plan.takeover.Look;
 import io.quorate.recovery.plan.takeover.Pair;
 import io.quorate.recovery.plan.takeover.TakeoverPlan;
@@ -89,7 +90,7 @@ final class Scout {
                 account,
                 (clients, may) -> {
                     Look look = new Look(
-                            fresh,
+                            PurgedGtids.addTo(fresh, List.of(pair.target().key()), lines),
                             clients,
                             may,
                             running(fresh),
