@@ -12,12 +12,25 @@ import io.quorate.operations.plan.Replica;
 import java.util.Optional;
 
 /** Changing a replica's source deletes its relay logs, which may hold the last copy of a failed primary's commits. */
-final class RelayLogLoss {
+public final class RelayLogLoss {
 
     private RelayLogLoss() {}
 
     /** Empty if the relay logs are applied, or a reachable server has the same transactions. */
     static Optional<Refusal> refusal(Topology topology, Replica replica, InstanceKey newSource) {
+        return refusal(topology, replica, newSource, "changing the source of ");
+    }
+
+    /** With GTIDs, MariaDB also deletes the relay logs when a thread starts while both are stopped. */
+    public static Optional<Refusal> ofStart(Topology topology, Replica replica, boolean isRestart) {
+        boolean deletes = replica.positioning() == ReplicationChannel.Positioning.MARIADB_GTID
+                && (isRestart || replica.running().isEmpty());
+        return deletes
+                ? refusal(topology, replica, replica.source(), "starting replication with both threads stopped on ")
+                : Optional.empty();
+    }
+
+    private static Optional<Refusal> refusal(Topology topology, Replica replica, InstanceKey newSource, String action) {
         Optional<GtidSet> executed = replica.instance().gtid().executed();
         Optional<GtidSet> retrieved = replica.channel().retrievedGtids();
         if (executed.isEmpty() || retrieved.isEmpty() || !isCutOff(topology, replica.key())) {
@@ -38,9 +51,16 @@ final class RelayLogLoss {
                 ? Optional.empty()
                 : Optional.of(new Refusal(
                         RefusalCode.OWN_TRANSACTIONS,
-                        "changing the source of " + replica.key() + " would delete its relay logs, which hold"
+                        action + replica.key() + " would delete its relay logs, which hold"
                                 + " transactions that no reachable server has applied: " + onlyCopy.toLine(),
-                        "let its SQL thread apply them first, or save them with mysqlbinlog and run RESET REPLICA"));
+                        remedy(replica)));
+    }
+
+    private static String remedy(Replica replica) {
+        String save = "save them with mysqlbinlog and run RESET REPLICA";
+        boolean canApply = replica.positioning() != ReplicationChannel.Positioning.MARIADB_GTID
+                || replica.running().isPresent();
+        return canApply ? "let its SQL thread apply them first, or " + save : save;
     }
 
     /** A reachable server upstream has all that the replica received, even if its last probe is older. */
