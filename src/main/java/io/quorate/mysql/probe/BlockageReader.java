@@ -27,10 +27,11 @@ public final class BlockageReader {
             + " OR state IN ('Waiting for table flush', 'Waiting for disk space',"
             + " 'altering table', 'copy to tmp table')))";
 
-    /** An idle applier with an open transaction only lacks the end of it, and can be stopped. */
+    /** An idle applier with an open transaction only lacks the end of it, and can be stopped. InnoDB uses the system time zone. */
     private static final String TRANSACTIONS = "SELECT t.trx_state AS state FROM information_schema.innodb_trx t"
             + " JOIN information_schema.processlist p ON p.id = t.trx_mysql_thread_id WHERE p.user = 'system user'"
-            + " AND (t.trx_state = 'LOCK WAIT' OR (t.trx_started < NOW() - INTERVAL 2 SECOND"
+            + " AND (t.trx_state = 'LOCK WAIT' OR (t.trx_started"
+            + " < CONVERT_TZ(UTC_TIMESTAMP(), '+00:00', 'SYSTEM') - INTERVAL 2 SECOND"
             + " AND p.state NOT LIKE 'Waiting for %' AND p.state NOT LIKE '%has read all relay log%'))"
             + " ORDER BY t.trx_state = 'LOCK WAIT' DESC LIMIT 1";
 

@@ -1,5 +1,6 @@
 package io.quorate.recovery.plan;
 
+import io.quorate.model.ClusterScope;
 import io.quorate.model.PromotionRule;
 import io.quorate.model.gtid.MariaDbGtidSet;
 import java.util.ArrayList;
@@ -84,6 +85,7 @@ record CatchUp(List<Contender> donors, Optional<Reach> reached, long unobtainabl
                         && candidate.incompleteness().isPresent());
         return isComplete
                 && !donor.hasPermanentGap()
+                && !ClusterScope.isMultiSource(donor.instance())
                 && (!donor.hasErrant() || mayPassOnErrant(donor, policy))
                 && (donor.instance().binaryLog().canFeedReplicas()
                         || donor.instance().isBinlogServer())
@@ -100,7 +102,6 @@ record CatchUp(List<Contender> donors, Optional<Reach> reached, long unobtainabl
                 || policy.constraints().ignoredHosts().stream()
                         .anyMatch(host -> host.mayBeFoundIn(donor.key().toString()));
         return !policy.constraints().lastResort().isPrevented()
-                && donor.instance().channels().size() == 1
                 && (!isExcluded || donor.instance().semiSync().replicaEnabled())
                 && !hasAmbiguousPosition(donor);
     }

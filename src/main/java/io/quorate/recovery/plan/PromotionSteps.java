@@ -3,6 +3,7 @@ package io.quorate.recovery.plan;
 import io.quorate.model.Instance;
 import io.quorate.model.InstanceKey;
 import io.quorate.model.Member;
+import io.quorate.model.PrimaryRole;
 import io.quorate.model.ReplicationChannel;
 import io.quorate.model.SemiSync;
 import io.quorate.model.SemiSyncSettings;
@@ -78,9 +79,7 @@ final class PromotionSteps {
     }
 
     private Optional<Step> semiSyncSettings(Contender successor, List<Follower> followers) {
-        return failure.topology()
-                .member(failed)
-                .flatMap(Member::instance)
+        return PrimaryRole.intended(failure.failedMember())
                 .filter(old -> policy.promotion().isApplied())
                 .flatMap(old -> SemiSyncSettings.inherited(
                         old.semiSync(), successor.instance().semiSync(), acknowledgers(followers)))
@@ -102,7 +101,9 @@ final class PromotionSteps {
      */
     private boolean inheritsWaiting(Contender successor, List<Follower> followers) {
         SemiSync own = successor.instance().semiSync();
-        return isWaitingForAcknowledgements(failed)
+        return PrimaryRole.intended(failure.failedMember())
+                        .filter(old -> old.semiSync().sourceEnabled())
+                        .isPresent()
                 && !own.sourceEnabled()
                 && acknowledgers(followers) >= Math.max(1, own.waitForReplicas());
     }

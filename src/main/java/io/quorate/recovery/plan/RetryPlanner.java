@@ -1,6 +1,7 @@
 package io.quorate.recovery.plan;
 
 import io.quorate.model.Blockage;
+import io.quorate.model.ClusterScope;
 import io.quorate.model.Instance;
 import io.quorate.model.InstanceKey;
 import io.quorate.model.RecoveryRecord;
@@ -152,6 +153,12 @@ public record RetryPlanner(RecoveryRecord recovery, RecoveryPolicy policy, Optio
 
     /** Up to and including the change of source; empty when no method applies. */
     private List<Step> placing(Replica replica, Instance target) {
+        // Two clusters share a GTID domain there, so the position is ambiguous.
+        if (ClusterScope.isMultiSource(replica.instance())
+                && replica.instance().version().isMariaDb()
+                && replica.instance().gtid().executed().isEmpty()) {
+            return List.of();
+        }
         InstanceKey key = replica.key();
         ReplicationChannel link = replica.channel();
         Step stop = new Step.StopReplication(key, link.name(), Step.Threads.BOTH);

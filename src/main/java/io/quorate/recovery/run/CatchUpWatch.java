@@ -173,7 +173,7 @@ final class CatchUpWatch implements StepGuard, AutoCloseable {
     }
 
     private Optional<Reading> read(InstanceKey key, boolean withBlockage) {
-        try (ServerGateway line = context.with().gateways().forLooking(key, ANSWER_LIMIT)) {
+        try (ServerGateway line = context.gateways().forLooking(key, ANSWER_LIMIT)) {
             ReplicationStatus status = line.readStatus();
             boolean hasBacklog = !status.channels().stream().allMatch(ReplicationChannel::isSqlThreadUpToDate);
             Optional<Blockage> blockage = withBlockage ? line.clients().blockage(hasBacklog) : Optional.empty();

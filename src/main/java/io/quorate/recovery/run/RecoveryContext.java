@@ -3,7 +3,9 @@ package io.quorate.recovery.run;
 import io.quorate.model.BinlogCoordinates;
 import io.quorate.model.Instance;
 import io.quorate.model.InstanceKey;
+import io.quorate.mysql.ScopedGateways;
 import io.quorate.mysql.ServerGateway;
+import io.quorate.mysql.ServerGateways;
 import io.quorate.mysql.sql.ServerException;
 import io.quorate.operations.executor.LeaderLease;
 import io.quorate.operations.executor.PlanExecutor;
@@ -44,6 +46,7 @@ public final class RecoveryContext implements AutoCloseable {
     private final StepGuard fence;
     private final Instant begun;
     private final StepJournal journal;
+    private final ServerGateways gateways;
     private final ServerConnections lines;
     private final Lookout lookout;
     private final PlanExecutor executor;
@@ -60,7 +63,8 @@ public final class RecoveryContext implements AutoCloseable {
         this.fence = tenure.and(cancellation);
         this.begun = with.clock().instant();
         this.journal = new StepJournal(assignment.uid(), with.log(), with.clock());
-        this.lines = new ServerConnections(with.gateways());
+        this.gateways = ScopedGateways.of(with.gateways(), assignment.topology());
+        this.lines = new ServerConnections(gateways);
         this.lookout =
                 new Lookout(with.gateways().forProbing(assignment.failure().key()), with.operationIo());
         this.work = with.work().begin(assignment.uid());
@@ -99,6 +103,11 @@ public final class RecoveryContext implements AutoCloseable {
         return begun;
     }
 
+    /** They show only this cluster's channel and GTIDs of a multi-source replica. */
+    ServerGateways gateways() {
+        return gateways;
+    }
+
     public ServerConnections lines() {
         return lines;
     }
@@ -113,7 +122,7 @@ public final class RecoveryContext implements AutoCloseable {
     CompletionStage<Optional<Instance>> look(InstanceKey key, Duration limit) {
         return CompletableFuture.supplyAsync(
                 () -> {
-                    try (ServerGateway line = with.gateways().forLooking(key, limit)) {
+                    try (ServerGateway line = gateways.forLooking(key, limit)) {
                         return Optional.of(line.probe());
                     } catch (ServerException e) {
                         record(key + " is unreachable: " + e.getMessage());

@@ -1,6 +1,7 @@
 package io.quorate.recovery.run;
 
 import io.quorate.model.Blockage;
+import io.quorate.model.ClusterScope;
 import io.quorate.model.Instance;
 import io.quorate.model.InstanceKey;
 import io.quorate.model.Maintenance;
@@ -130,6 +131,12 @@ final class RepointRetry {
         }
         if (target.filter(this::replicatesFromReplica).isPresent()) {
             return new RetryPlanner.GiveUp(wanted.orElseThrow() + " now replicates from it");
+        }
+        if (ClusterScope.isMultiSource(replica)) {
+            Set<InstanceKey> sources = new HashSet<>(recovery.failure().replicas());
+            sources.add(status.failed());
+            wanted.ifPresent(sources::add);
+            replica = ClusterScope.of(sources, target.stream().toList()).view(replica);
         }
         String cluster = recovery.kind().replacesHead()
                 ? status.primary().toString()

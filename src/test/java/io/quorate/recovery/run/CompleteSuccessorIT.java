@@ -3,6 +3,7 @@ package io.quorate.recovery.run;
 import static io.quorate.recovery.run.RealRecovery.PATIENCE;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.quorate.hooks.HookPoint;
 import io.quorate.model.RecoveryRecord;
 import io.quorate.model.ReplicationGap;
 import io.quorate.model.ReplicationGaps;
@@ -152,7 +153,39 @@ class CompleteSuccessorIT {
 
             assertThat(result.successor()).contains(complete.key());
             assertThat(rows(complete)).isEqualTo(3);
+            assertThat(recovery.timeline())
+                    .anyMatch(line -> line.contains(stuck.replication()
+                            .status("Slave_SQL_Running_State")
+                            .orElseThrow()));
             stuck.kill();
+        }
+    }
+
+    @Test
+    void aCandidateThatLosesTransactionsAfterItWasChosenIsRuledOut() throws Exception {
+        try (SandboxTopology servers = TestServers.topology(ServerDistribution.MARIADB_11_4)
+                .replicas(2)
+                .start()) {
+            SandboxServer chosen = servers.server("replica1");
+            SandboxServer complete = servers.server("replica2");
+            createTable(servers.primary());
+            servers.awaitCaughtUp(PATIENCE);
+            String earlier = chosen.replication().position();
+            insert(servers.primary(), 3);
+            servers.awaitCaughtUp(PATIENCE);
+            recovery.at(
+                    HookPoint.FENCING,
+                    () -> chosen.execute(
+                            "STOP SLAVE",
+                            "DELETE FROM work.t",
+                            "RESET MASTER",
+                            "SET GLOBAL gtid_slave_pos = '" + earlier + "'"));
+
+            RecoveryRecord.Result result =
+                    recovery.failOver(servers.primary(), recovery.probe(servers.primary(), chosen, complete));
+
+            assertThat(result.successor()).contains(complete.key());
+            Awaitility.await().atMost(PATIENCE).until(() -> rows(chosen) == 3);
         }
     }
 

@@ -2,6 +2,7 @@ package io.quorate.recovery.run;
 
 import akka.actor.testkit.typed.javadsl.ActorTestKit;
 import akka.actor.testkit.typed.javadsl.TestProbe;
+import io.quorate.hooks.HookPoint;
 import io.quorate.hooks.HookResult;
 import io.quorate.model.Annotations;
 import io.quorate.model.ClusterFilter;
@@ -28,8 +29,10 @@ import java.time.Instant;
 import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 
@@ -42,6 +45,12 @@ final class RealRecovery implements AutoCloseable {
     private final ExecutorService blocking = Executors.newCachedThreadPool();
     private final JdbcServerGateways gateways = new JdbcServerGateways(settings(), InstantSource.system());
     private final FakeLog log = new FakeLog();
+    private final Map<HookPoint, Runnable> hooks = new ConcurrentHashMap<>();
+
+    /** Runs the action when the recovery first reaches this point. */
+    void at(HookPoint point, Runnable action) {
+        hooks.put(point, action);
+    }
 
     /** Probes the primary first. */
     Topology probe(SandboxServer primary, SandboxServer preferred, SandboxServer other) throws ServerException {
@@ -84,7 +93,10 @@ final class RealRecovery implements AutoCloseable {
                 "n1",
                 log,
                 gateways,
-                (point, context, listener) -> HookResult.of(point, List.of()),
+                (point, context, listener) -> {
+                    Optional.ofNullable(hooks.remove(point)).ifPresent(Runnable::run);
+                    return HookResult.of(point, List.of());
+                },
                 Policies.everywhere(
                         RecoveryPolicy.DEFAULT.with(RecoveryPolicy.Scope.DEFAULT.withPrimaries(ClusterFilter.ALL))),
                 "mysql/master",

@@ -1,0 +1,83 @@
+package io.quorate.model;
+
+import static io.quorate.model.Topologies.key;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.quorate.TestSeed;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Random;
+import java.util.TreeMap;
+import java.util.stream.Collectors;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+class ReplicationGapsTest {
+
+    /** The primary {@code p} has server ID 1, and the replica {@code r} has 2 unless another server is drawn between. */
+    @ParameterizedTest(name = "{0}")
+    @CsvSource(delimiter = '|', textBlock = """
+            own events skipped      | p gtid=1-5,r:1-37;+ r gtid=1-5,r:1-7                                   | SKIPPED
+            hole                    | p gtid=1-40;+ r gtid=1-7,30-40                                         | SKIPPED
+            inherited               | p gtid=1-40;+ m gtid=1-7,30-40;  + r gtid=1-7,30-40                    | SKIPPED
+            purged                  | p gtid=1-40 purged=1-20;+ r stopped gtid=1-7                           | PURGED
+            still reading           | p gtid=1-5,r:1-37;+ r gtid=1-5,r:1-7 read=bin.000001:500               | ''
+            parallel applier        | p gtid=1-40;+ r gtid=1-7,30-35 retrieved=1-40                          | ''
+            newest transactions     | p gtid=1-40;+ r gtid=1-39                                              | ''
+            purged after its probe  | p gtid=1-40 purged=1-20;+ r gtid=1-7 read=bin.000001:500               | ''
+            own ID, not started     | * mariadb;p gtid=0-2-37,0-1-42;+ r stopped gtid=0-2-7                  | OWN_SERVER_ID
+            own ID, moved past      | * mariadb;p gtid=0-2-37,0-1-42;+ r gtid=0-2-7,0-1-42                   | OWN_SERVER_ID
+            own ID, idle source     | * mariadb;p gtid=0-2-37;+ r gtid=0-2-37 binlog-state=0-2-7             | OWN_SERVER_ID
+            own ID, other domain    | * mariadb;p gtid=0-1-9,1-2-5;+ r gtid=0-1-9,1-2-3                      | OWN_SERVER_ID
+            position set forward    | * mariadb;p gtid=0-9-37,0-1-42;+ r gtid=0-9-7,0-1-42                   | SKIPPED
+            restored correctly      | * mariadb;p gtid=0-2-37,0-1-42;+ r gtid=0-1-40                         | ''
+            restored at the change  | * mariadb;p gtid=0-2-37,0-1-42;+ r gtid=0-2-37                         | ''
+            new server ID           | * mariadb;p gtid=0-9-37,0-1-42;+ r gtid=0-9-7                          | ''
+            errant, and lagging     | * mariadb;p gtid=0-9-37,0-1-42;+ r gtid=0-9-7,0-2-50                   | ''
+            co-primary wrote since  | * mariadb;p co-primary=r gtid=0-2-37;+ r writable gtid=0-2-30 seen=0s  | ''
+            takeover since its probe| * mariadb;p co-primary=r gtid=0-2-37;+ r gtid=0-1-30 seen=3s           | ''
+            tagged                  | * mariadb;p gtid=0-1-42;+ r gtid=0-1-42 tag=incomplete-data=gap        | SKIPPED
+            """)
+    void finds(String name, String drawing, String kind) {
+        assertThat(gap(drawing.replace(';', '\n')).map(gap -> gap.kind().name()).orElse(""))
+                .isEqualTo(kind);
+    }
+
+    /** Any two moments of one history: roles have changed, probes are skewed, and the replica may have been restored. */
+    @Test
+    void aMariaDbReplicaThatHoldsAPrefixOfTheHistoryHasNoGap() {
+        Random random = new Random(TestSeed.get());
+        for (int round = 0; round < 500; round++) {
+            List<Integer> writers = new ArrayList<>();
+            for (int term = 0; term < 5; term++) {
+                int writer = 1 + random.nextInt(4);
+                random.ints(1 + random.nextInt(4)).forEach(ignored -> writers.add(writer));
+            }
+            int ownLast = writers.lastIndexOf(2) + 1;
+            int held = Math.max(Math.max(1, ownLast), 1 + random.nextInt(writers.size()));
+            int restoredAt = random.nextInt(held);
+            String drawing = "* mariadb\np gtid=" + state(writers, 0, 1 + random.nextInt(writers.size()))
+                    + "\n+ r gtid=" + state(writers, restoredAt, held);
+
+            assertThat(gap(drawing)).as(drawing).isEmpty();
+        }
+    }
+
+    private static String state(List<Integer> writers, int from, int to) {
+        Map<Integer, Integer> last = new TreeMap<>();
+        for (int i = from; i < to; i++) {
+            last.put(writers.get(i), i + 1);
+        }
+        return last.entrySet().stream()
+                .map(head -> "0-" + head.getKey() + "-" + head.getValue())
+                .collect(Collectors.joining(","));
+    }
+
+    private static Optional<ReplicationGap> gap(String drawing) {
+        Topology topology = Topologies.parse(drawing);
+        return ReplicationGaps.of(topology.member(key("r")).orElseThrow(), topology);
+    }
+}
