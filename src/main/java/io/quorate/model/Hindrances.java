@@ -16,6 +16,7 @@ import java.util.TreeMap;
  * @param missingPrivileges what the topology account lacks on the server, see {@link Privileges}
  * @param unanswered the error of each statement that the probe got no answer to; a configured query is named by its key
  * @param channelsWithoutAccount see {@link Instance#losesAccountOnStop}
+ * @param channelsNeverConnected channels that have not reached their source since the server started
  */
 public record Hindrances(
         boolean refusesClients,
@@ -23,19 +24,20 @@ public record Hindrances(
         Optional<Blockage> heldLock,
         List<String> missingPrivileges,
         Map<String, String> unanswered,
-        List<String> channelsWithoutAccount) {
+        List<String> channelsWithoutAccount, List<String> channelsNeverConnected) {
 
     public static final Hindrances NONE = new Hindrances(false, "");
 
     public Hindrances {
         missingPrivileges = List.copyOf(missingPrivileges);
         channelsWithoutAccount = List.copyOf(channelsWithoutAccount);
+        channelsNeverConnected = List.copyOf(channelsNeverConnected);
         unanswered = unanswered.isEmpty() ? Map.of() : Collections.unmodifiableMap(new TreeMap<>(unanswered));
     }
 
     /** With all privileges. */
     public Hindrances(boolean refusesClients, String appliersWaitFor, Optional<Blockage> heldLock) {
-        this(refusesClients, appliersWaitFor, heldLock, List.of(), Map.of(), List.of());
+        this(refusesClients, appliersWaitFor, heldLock, List.of(), Map.of(), List.of(), List.of());
     }
 
     /** Without a held lock. */
@@ -49,11 +51,11 @@ public record Hindrances(
     }
 
     public Hindrances withMissingPrivileges(List<String> missing) {
-        return new Hindrances(refusesClients, appliersWaitFor, heldLock, missing, unanswered, channelsWithoutAccount);
+        return new Hindrances(refusesClients, appliersWaitFor, heldLock, missing, unanswered, channelsWithoutAccount, channelsNeverConnected);
     }
 
     public Hindrances withUnanswered(Map<String, String> errors) {
         return new Hindrances(
-                refusesClients, appliersWaitFor, heldLock, missingPrivileges, errors, channelsWithoutAccount);
+                refusesClients, appliersWaitFor, heldLock, missingPrivileges, errors, channelsWithoutAccount, channelsNeverConnected);
     }
 }

@@ -7,6 +7,7 @@ import io.quorate.model.Member;
 import io.quorate.model.Observation;
 import io.quorate.model.SemiSync;
 import io.quorate.model.Topology;
+import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
@@ -23,6 +24,9 @@ import java.util.stream.Collectors;
  */
 public record RestartedReplicas(
         InstanceKey primary, List<InstanceKey> keys, boolean mayHaveLostCommits, boolean areOnlyHolders) {
+
+    /** The server and the probe both round the uptime to whole seconds. */
+    private static final Duration UPTIME_ERROR = Duration.ofSeconds(2);
 
     public RestartedReplicas {
         keys = List.copyOf(keys);
@@ -74,14 +78,21 @@ public record RestartedReplicas(
                 .isPresent();
     }
 
-    /** The uptime is rounded down, so the computed start is never earlier than the real one. */
     private static boolean mayHaveLostRelayLogs(Member replica, Instant since) {
         Observation seen = replica.observation();
         return replica.instance()
                 .filter(instance -> !instance.isBinlogServer() && !ApplierSettings.hasDurableRelayLogs(instance))
-                .flatMap(instance ->
-                        seen.lastSeen().map(began -> began.plus(seen.latency()).minus(instance.uptime())))
-                .filter(started -> started.isAfter(since))
+                .flatMap(instance -> seen.lastSeen()
+                        .map(began -> began.plus(seen.latency()).minus(instance.uptime()))
+                        .filter(started -> started.isAfter(
+                                hasReconnected(instance) ? since.plus(UPTIME_ERROR) : since.minus(UPTIME_ERROR))))
+                .isPresent();
+    }
+
+    /** Decides where the uptime is too coarse: a replica that reached the primary again has refetched its relay logs. */
+    private static boolean hasReconnected(Instance replica) {
+        return replica.channel()
+                .filter(channel -> !replica.hindrances().channelsNeverConnected().contains(channel.name()))
                 .isPresent();
     }
 

@@ -3,7 +3,14 @@ package io.quorate.recovery.plan.outlook;
 import static io.quorate.model.Topologies.key;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.quorate.analysis.AnalysisMemory;
 import io.quorate.analysis.AnalysisSettings;
+import io.quorate.analysis.Analyzer;
+import io.quorate.analysis.Diagnosis;
+import io.quorate.analysis.DiagnosisCode;
+import io.quorate.model.Topology;
+import java.time.Instant;
+import java.util.Set;
 import io.quorate.model.PersistedConflicts;
 import io.quorate.model.Topologies;
 import io.quorate.recovery.plan.RecoveryGate;
@@ -101,6 +108,7 @@ class PremisesTest {
             SYNC wait=2;+ b ACK uptime=3s;+ c ACK                    | 0 | 0
             SYNC clients=1;+ b ACK;+ c uptime=3s                     | 0 | 0
             SYNC clients=1;+ b ACK uptime=60s;+ c                    | 0 | 0
+            SYNC clients=1;+ b ACK uptime=18s;+ c                    | 0 | 0
             ;+ b uptime=3s;+ c                                       | 0 | 0
             """)
     void aReplicaThatRestartedAfterThePrimarysLastProbeIsNotTrusted(String servers, int failures, int warnings) {
@@ -109,6 +117,29 @@ class PremisesTest {
 
         assertThat(restarted.failures()).hasSize(failures);
         assertThat(restarted.warnings()).hasSize(warnings);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"STUCK_REPLICA, b, NOT_READY", "STUCK_REPLICA, c, READY", "LOCKED_SEMI_SYNC_PRIMARY, a, NOT_READY"})
+    void aDiagnosisOfThePrimaryOrTheSuccessorMeansNotReady(DiagnosisCode code, String server, Readiness.State state) {
+        Topology topology = Topologies.parse(drawing(";+ b rule=prefer;+ c"));
+        Diagnosis healthy = Analyzer.examine(
+                topology.member(key(server)).orElseThrow(),
+                topology,
+                AnalysisSettings.DEFAULT,
+                AnalysisMemory.startingAt(Instant.EPOCH).after(topology),
+                Topologies.NOW);
+        Diagnosis diagnosis = new Diagnosis(
+                code, Set.of(), healthy.facts(), code.meaning(), List.of(), false, false, false, healthy.actionability(), List.of());
+
+        Readiness readiness = Readiness.of(new Outlooks(
+                new Outlooks.Rules(Scenes.EVERYWHERE, AnalysisSettings.DEFAULT),
+                new Outlooks.Scene(
+                        topology, "orders", "", List.of(diagnosis), new RecoveryGate.Facts(false, List.of()), Optional.of("node1"), Topologies.NOW)));
+
+        assertThat(readiness.state()).isEqualTo(state);
+        assertThat(readiness.warnings().stream().anyMatch(warning -> warning.kind() == Warning.Kind.UNHEALTHY_REPLICA))
+                .isEqualTo(code == DiagnosisCode.STUCK_REPLICA);
     }
 
     private static String drawing(String servers) {
