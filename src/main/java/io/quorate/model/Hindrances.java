@@ -24,7 +24,8 @@ public record Hindrances(
         Optional<Blockage> heldLock,
         List<String> missingPrivileges,
         Map<String, String> unanswered,
-        List<String> channelsWithoutAccount, List<String> channelsNeverConnected) {
+        List<String> channelsWithoutAccount,
+        List<String> channelsNeverConnected) {
 
     public static final Hindrances NONE = new Hindrances(false, "");
 
@@ -51,11 +52,24 @@ public record Hindrances(
     }
 
     public Hindrances withMissingPrivileges(List<String> missing) {
-        return new Hindrances(refusesClients, appliersWaitFor, heldLock, missing, unanswered, channelsWithoutAccount, channelsNeverConnected);
+        return new Hindrances(
+                refusesClients,
+                appliersWaitFor,
+                heldLock,
+                missing,
+                unanswered,
+                channelsWithoutAccount,
+                channelsNeverConnected);
     }
 
     public Hindrances withUnanswered(Map<String, String> errors) {
         return new Hindrances(
-                refusesClients, appliersWaitFor, heldLock, missingPrivileges, errors, channelsWithoutAccount, channelsNeverConnected);
+                refusesClients,
+                appliersWaitFor,
+                heldLock,
+                missingPrivileges,
+                errors,
+                channelsWithoutAccount,
+                channelsNeverConnected);
     }
 }

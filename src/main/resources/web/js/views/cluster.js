@@ -141,7 +141,7 @@ export function overview(state, items, actions) {
         h("p", { class: "cluster-line" }, `${servers} servers in ${items.length} clusters`),
         h("div", { class: "worst" }, bad.slice(0, WORST).map(worst)),
         unready.length > 0 &&
-            section(`Would not fail over (${unready.length})`, table("clusters", columns, unready.slice(0, WORST))),
+            section(`Not ready (${unready.length})`, table("clusters", columns, unready.slice(0, WORST))),
         recoveries(state, recent, actions),
     );
 }

@@ -13,7 +13,7 @@ import { bullets, callout, commandButton, facts, loaded, section, serverLink, st
 const STATES = {
     ready: ["ok", "Ready to fail over"],
     undecided: ["warning", "Failover undecided"],
-    not_ready: ["warning", "Would not fail over"],
+    not_ready: ["warning", "Not ready"],
     left_alone: ["unknown", "In downtime"],
 };
 

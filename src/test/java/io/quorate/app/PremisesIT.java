@@ -95,8 +95,10 @@ class PremisesIT {
             RecoveryRecord.Result result = fixture.awaitRecovery().result().orElseThrow();
 
             SandboxServer promoted = fixture.server(result.successor().orElseThrow());
-            assertThat(promoted.queryOne("SELECT COUNT(*) FROM " + WriteLoad.TABLE).map(Long::parseLong))
-                    .hasValueSatisfying(rows -> assertThat(rows).isLessThan(fixture.load().acknowledged()));
+            assertThat(promoted.queryOne("SELECT COUNT(*) FROM " + WriteLoad.TABLE)
+                            .map(Long::parseLong))
+                    .hasValueSatisfying(
+                            rows -> assertThat(rows).isLessThan(fixture.load().acknowledged()));
             assertThat(result.isSuccessful()).as("%s", result.errors()).isFalse();
             assertThat(result.errors()).anyMatch(error -> error.contains(acknowledging.key() + " restarted"));
         }
@@ -163,9 +165,11 @@ class PremisesIT {
 
     private static void awaitWarning(FailoverFixture fixture, String kind, SandboxServer server, String name) {
         waiting("the warning " + kind)
-                .untilAsserted(() -> assertThat(summary(fixture).path("warnings")).anySatisfy(warning -> {
-                    assertThat(warning.path("kind").asText()).isEqualTo(kind);
-                    assertThat(warning.path("sentence").asText()).contains(server.key().toString(), name);
-                }));
+                .untilAsserted(() -> assertThat(summary(fixture).path("warnings"))
+                        .anySatisfy(warning -> {
+                            assertThat(warning.path("kind").asText()).isEqualTo(kind);
+                            assertThat(warning.path("sentence").asText())
+                                    .contains(server.key().toString(), name);
+                        }));
     }
 }

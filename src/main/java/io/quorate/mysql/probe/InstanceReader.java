@@ -92,13 +92,15 @@ public final class InstanceReader {
                 BlockageReader.heldLock(reading.rows(ProbeQuery.HELD_LOCKS)),
                 missingPrivileges(reading),
                 unanswered(reading, !channels.isEmpty()),
-                channelsWithoutAccount(reading, channels), channelsNeverConnected(reading));
+                channelsWithoutAccount(reading, channels),
+                channelsNeverConnected(reading));
     }
 
     /** A server learns its source's server ID when it connects, and does not store it. */
     private static List<String> channelsNeverConnected(ProbeRows reading) {
         return reading.rows(ProbeQuery.CHANNELS).stream()
-                .filter(row -> row.textOrEmpty("source_server_id", "master_server_id").equals("0"))
+                .filter(row ->
+                        row.textOrEmpty("source_server_id", "master_server_id").equals("0"))
                 .map(row -> row.textOrEmpty("channel_name", "connection_name"))
                 .toList();
     }

@@ -92,7 +92,8 @@ public record RestartedReplicas(
     /** Decides where the uptime is too coarse: a replica that reached the primary again has refetched its relay logs. */
     private static boolean hasReconnected(Instance replica) {
         return replica.channel()
-                .filter(channel -> !replica.hindrances().channelsNeverConnected().contains(channel.name()))
+                .filter(channel ->
+                        !replica.hindrances().channelsNeverConnected().contains(channel.name()))
                 .isPresent();
     }
 

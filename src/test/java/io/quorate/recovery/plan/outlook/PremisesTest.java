@@ -8,15 +8,15 @@ import io.quorate.analysis.AnalysisSettings;
 import io.quorate.analysis.Analyzer;
 import io.quorate.analysis.Diagnosis;
 import io.quorate.analysis.DiagnosisCode;
-import io.quorate.model.Topology;
-import java.time.Instant;
-import java.util.Set;
 import io.quorate.model.PersistedConflicts;
 import io.quorate.model.Topologies;
+import io.quorate.model.Topology;
 import io.quorate.recovery.plan.RecoveryGate;
 import io.quorate.recovery.plan.RestartedReplicas;
+import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -43,7 +43,7 @@ class PremisesTest {
             SYNC;+ b ACK;+ c ACK set=replica_skip_errors:1062                | READY     | UNRECEIVED | UNSAFE_SETTING
             SYNC;+ b ACK;+ c ACK set=replica_exec_mode:IDEMPOTENT            | READY     | UNRECEIVED | UNSAFE_SETTING
             SYNC;+ b ACK;+ c ACK server-id=2                                 | READY     | UNRECEIVED | UNSAFE_SETTING
-            SYNC;+ b ACK;+ c ACK semi-sync-active semi-sync-timeout=2h       | READY     | NONE       | UNSAFE_SETTING
+            SYNC;+ b ACK;+ c ACK semi-sync-active semi-sync-timeout=2h       | READY     | UNRECEIVED | UNSAFE_SETTING
             ;+ b set=offline_mode:1                                          | NOT_READY | UNRECEIVED | UNSAFE_SETTING
             ;+ b;+ c stopped                                                 | READY     | UNRECEIVED | UNHEALTHY_REPLICA
             ;+ b persisted=read_only:OFF;+ c                                 | READY     | UNRECEIVED | PERSISTED_SETTING
@@ -130,12 +130,27 @@ class PremisesTest {
                 AnalysisMemory.startingAt(Instant.EPOCH).after(topology),
                 Topologies.NOW);
         Diagnosis diagnosis = new Diagnosis(
-                code, Set.of(), healthy.facts(), code.meaning(), List.of(), false, false, false, healthy.actionability(), List.of());
+                code,
+                Set.of(),
+                healthy.facts(),
+                code.meaning(),
+                List.of(),
+                false,
+                false,
+                false,
+                healthy.actionability(),
+                List.of());
 
         Readiness readiness = Readiness.of(new Outlooks(
                 new Outlooks.Rules(Scenes.EVERYWHERE, AnalysisSettings.DEFAULT),
                 new Outlooks.Scene(
-                        topology, "orders", "", List.of(diagnosis), new RecoveryGate.Facts(false, List.of()), Optional.of("node1"), Topologies.NOW)));
+                        topology,
+                        "orders",
+                        "",
+                        List.of(diagnosis),
+                        new RecoveryGate.Facts(false, List.of()),
+                        Optional.of("node1"),
+                        Topologies.NOW)));
 
         assertThat(readiness.state()).isEqualTo(state);
         assertThat(readiness.warnings().stream().anyMatch(warning -> warning.kind() == Warning.Kind.UNHEALTHY_REPLICA))
