@@ -86,6 +86,7 @@ public final class Analyzer {
                 || facts.isOutOfConnections()
                 || facts.isWritableReplica()
                 || facts.awaitsSemiSyncAsReplica()
+                || facts.gap().isPresent()
                 || facts.isOneOfSeveralWriters()
                 || facts.standstill().isPresent();
     }

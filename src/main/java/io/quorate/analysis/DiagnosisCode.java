@@ -259,6 +259,14 @@ public enum DiagnosisCode {
             SHOW,
             null,
             "a replica of the primary that cannot connect to it"),
+    INCOMPLETE_REPLICA(
+            "IncompleteReplica",
+            CRITICAL,
+            Subject.REPLICA,
+            SHOW,
+            null,
+            "a replica that lacks transactions and will not get them by replicating: they were skipped, purged, or"
+                    + " share their GTIDs with transactions that the primary lost"),
     REPLICA_AWAITS_SEMI_SYNC(
             "ReplicaWaitsForSemiSync",
             WARNING,

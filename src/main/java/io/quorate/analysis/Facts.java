@@ -10,9 +10,12 @@ import io.quorate.model.Observation;
 import io.quorate.model.PrimaryRole;
 import io.quorate.model.ProbeFailure;
 import io.quorate.model.ReplicationChannel;
+import io.quorate.model.ReplicationGap;
+import io.quorate.model.ReplicationGaps;
 import io.quorate.model.SemiSync;
 import io.quorate.model.ThreadState;
 import io.quorate.model.Topology;
+import io.quorate.model.gtid.GtidSet;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
@@ -35,6 +38,7 @@ public final class Facts {
     private final AnalysisMemory memory;
     private final Instant now;
     private final boolean isHung;
+    private final Optional<ReplicationGap> gap;
     private final ReplicaCounts replicas;
     private final boolean isPrimary;
     private final boolean isFrozen;
@@ -48,6 +52,7 @@ public final class Facts {
         this.memory = memory;
         this.now = now;
         this.isHung = isHung(member.observation());
+        this.gap = hasDiverged() ? Optional.of(ReplicationGap.diverged()) : ReplicationGaps.of(member, topology);
         this.replicas = ReplicaCounts.of(member.key(), below, this::answers, settings.reasonableLag(), now);
         this.isPrimary = hasNoSource() && (groupName().isEmpty() || isGroupPrimary());
         this.isFrozen = memory.frozen().isFrozenFor(member, settings.lockedSemiSyncAfter());
@@ -242,6 +247,21 @@ public final class Facts {
     /** Whether the server at this address is not the primary that its replicas know. */
     boolean hasChangedIdentity() {
         return isValid() && memory.sources().identities().changed().contains(key());
+    }
+
+    /** Transactions that it lacks and will not get by replicating. */
+    Optional<ReplicationGap> gap() {
+        return isValid() && !isPrimary ? gap : Optional.empty();
+    }
+
+    /** Whether it holds a lost tail whose GTIDs the cluster has reused, and no tag records that yet. */
+    public boolean hasDiverged() {
+        return memory.sources().lostTails().hasDiverged(key());
+    }
+
+    /** The GTIDs of lost transactions that this primary has given to new ones, which no replica has received yet. */
+    public Optional<GtidSet> reusedGtids() {
+        return memory.sources().lostTails().reusedBy(key());
     }
 
     public int depth() {

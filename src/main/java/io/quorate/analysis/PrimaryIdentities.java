@@ -24,10 +24,14 @@ record PrimaryIdentities(Map<InstanceKey, ServerIdentity> known, Set<InstanceKey
 
     static final PrimaryIdentities NONE = new PrimaryIdentities(Map.of(), Set.of());
 
-    /** @param stored identities recorded before this node started */
-    PrimaryIdentities after(Topology topology, Function<InstanceKey, Optional<ServerIdentity>> stored) {
+    /**
+     * @param stored identities recorded before this node started
+     * @param lostTails primaries that are known to have lost transactions, whatever their GTIDs say
+     */
+    PrimaryIdentities after(
+            Topology topology, Function<InstanceKey, Optional<ServerIdentity>> stored, Set<InstanceKey> lostTails) {
         Map<InstanceKey, ServerIdentity> next = new HashMap<>();
-        Set<InstanceKey> different = new HashSet<>();
+        Set<InstanceKey> different = new HashSet<>(lostTails);
         for (Member member : topology.members()) {
             InstanceKey key = member.key();
             if (member.depth() > 0 || member.instance().isEmpty()) {

@@ -44,6 +44,7 @@ final class Rules {
     private static final Set<DiagnosisCode> OWN_LINK = EnumSet.of(
             BINLOG_SERVER_FAILING_TO_CONNECT_TO_SOURCE,
             FIRST_TIER_REPLICA_FAILING_TO_CONNECT_TO_PRIMARY,
+            INCOMPLETE_REPLICA,
             REPLICA_AWAITS_SEMI_SYNC,
             STUCK_REPLICA);
 
@@ -317,9 +318,18 @@ final class Rules {
     private static List<Rule> ownLink() {
         return List.of(
                 rule(BINLOG_SERVER_FAILING_TO_CONNECT_TO_SOURCE)
-                        .before(FIRST_TIER_REPLICA_FAILING_TO_CONNECT_TO_PRIMARY, STUCK_REPLICA, REFUSES_CLIENTS)
+                        .before(
+                                FIRST_TIER_REPLICA_FAILING_TO_CONNECT_TO_PRIMARY,
+                                INCOMPLETE_REPLICA,
+                                STUCK_REPLICA,
+                                REFUSES_CLIENTS)
                         .when(single(f -> f.isBinlogServer() && f.isFailingToConnect()))
                         .says("A binlog server cannot connect to its source"),
+                rule(INCOMPLETE_REPLICA)
+                        .before(REPLICA_AWAITS_SEMI_SYNC, STUCK_REPLICA, REFUSES_CLIENTS, WRITABLE_REPLICA)
+                        .when(single(f -> f.gap().isPresent()))
+                        .says(f -> "A replica is incomplete: "
+                                + f.gap().orElseThrow().describe()),
                 rule(REFUSES_CLIENTS)
                         .before(WRITABLE_REPLICA)
                         .when(single(f -> f.isValid() && f.isOutOfConnections()))
@@ -336,7 +346,7 @@ final class Rules {
                         .says(f -> "A replica's applier waits for semi-sync acknowledgements: " + semiSyncNumbers(f)
                                 + "; disable-semi-sync-master releases it"),
                 rule(FIRST_TIER_REPLICA_FAILING_TO_CONNECT_TO_PRIMARY)
-                        .before(REPLICA_AWAITS_SEMI_SYNC, STUCK_REPLICA, REFUSES_CLIENTS)
+                        .before(INCOMPLETE_REPLICA, REPLICA_AWAITS_SEMI_SYNC, STUCK_REPLICA, REFUSES_CLIENTS)
                         .when(single(f -> f.depth() == 1 && f.isFailingToConnect()))
                         .says("A replica of the primary cannot connect to it"));
     }

@@ -15,10 +15,12 @@ import java.util.Optional;
 record SourceHistory(
         Writers writers,
         PrimaryIdentities identities,
+        LostTails lostTails,
         Map<InstanceKey, Outages> outages,
         Map<InstanceKey, ForcedReconnect> reconnects) {
 
-    static final SourceHistory NONE = new SourceHistory(Writers.NONE, PrimaryIdentities.NONE, Map.of(), Map.of());
+    static final SourceHistory NONE =
+            new SourceHistory(Writers.NONE, PrimaryIdentities.NONE, LostTails.NONE, Map.of(), Map.of());
 
     SourceHistory after(Topology topology, ClusterContext context) {
         Map<InstanceKey, Outages> failed = new HashMap<>();
@@ -28,9 +30,11 @@ record SourceHistory(
         }
         Map<InstanceKey, ForcedReconnect> open = new HashMap<>(reconnects);
         open.values().removeIf(reconnect -> isObsolete(reconnect, topology));
+        LostTails lost = lostTails.after(topology);
         return new SourceHistory(
                 writers.after(topology, context.elsewhere()),
-                identities.after(topology, context.storedIdentity()),
+                identities.after(topology, context.storedIdentity(), lost.primaries()),
+                lost,
                 failed,
                 open);
     }
@@ -38,7 +42,7 @@ record SourceHistory(
     SourceHistory after(ForcedReconnect reconnect) {
         Map<InstanceKey, ForcedReconnect> next = new HashMap<>(reconnects);
         next.put(reconnect.replica(), reconnect);
-        return new SourceHistory(writers, identities, outages, next);
+        return new SourceHistory(writers, identities, lostTails, outages, next);
     }
 
     private static boolean isObsolete(ForcedReconnect reconnect, Topology topology) {

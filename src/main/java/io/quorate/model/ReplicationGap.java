@@ -16,6 +16,7 @@ public record ReplicationGap(Kind kind, GtidSet missing) {
     public static final String TAG = "incomplete-data";
 
     private static final String TAG_PREFIX = "gap";
+    private static final String DIVERGED_VALUE = "diverged";
     private static final int LONGEST_TAG_VALUE = 200;
 
     /** Why the transactions do not arrive. */
@@ -25,7 +26,9 @@ public record ReplicationGap(Kind kind, GtidSet missing) {
         /** They carry the replica's own {@code server_id}, so its I/O thread discards them. */
         OWN_SERVER_ID,
         /** The source has purged them. The replica is consistent, and another server may still have them. */
-        PURGED
+        PURGED,
+        /** The replica holds a {@link LostTail} under the same GTIDs. */
+        DIVERGED
     }
 
     /** Whether the replica's data is inconsistent, or will be once it replicates on. */
@@ -44,6 +47,9 @@ public record ReplicationGap(Kind kind, GtidSet missing) {
                         + " server_id before it replicates, then remove its tag " + TAG;
             case PURGED ->
                 lacks + " that its source has purged; point it at a server that still has them, or rebuild it";
+            case DIVERGED ->
+                "it has transactions that the primary lost in a restart, and lacks the primary's new ones with the same"
+                        + " GTIDs; save what is needed, rebuild it from the primary, then remove its tag " + TAG;
         };
     }
 
@@ -61,6 +67,9 @@ public record ReplicationGap(Kind kind, GtidSet missing) {
 
     /** The value of {@link #TAG} that records this gap. */
     public String tagValue() {
+        if (kind == Kind.DIVERGED) {
+            return DIVERGED_VALUE;
+        }
         String value = TAG_PREFIX + " " + missing.toLine();
         return missing.isEmpty() || value.length() > LONGEST_TAG_VALUE ? TAG_PREFIX : value;
     }
@@ -68,6 +77,9 @@ public record ReplicationGap(Kind kind, GtidSet missing) {
     /** The gap that a server's tag records; empty if there is no tag or it has another reason. */
     public static Optional<ReplicationGap> tagged(Annotations annotations) {
         String value = annotations.tags().get(TAG);
+        if (DIVERGED_VALUE.equals(value)) {
+            return Optional.of(diverged());
+        }
         if (value == null || !(value.equals(TAG_PREFIX) || value.startsWith(TAG_PREFIX + " "))) {
             return Optional.empty();
         }
@@ -76,6 +88,11 @@ public record ReplicationGap(Kind kind, GtidSet missing) {
         } catch (GtidSyntaxException writtenByOperator) {
             return Optional.of(unnamed());
         }
+    }
+
+    /** GTIDs cannot show whether this has been repaired, so only an operator can declare it. */
+    public static ReplicationGap diverged() {
+        return new ReplicationGap(Kind.DIVERGED, MariaDbGtidSet.empty());
     }
 
     /** A gap whose transactions are not known, so that only an operator can declare it filled. */

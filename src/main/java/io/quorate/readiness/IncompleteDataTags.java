@@ -31,6 +31,7 @@ public final class IncompleteDataTags {
                         .toList();
                 clusters.forEach(cluster -> missing(cluster).forEach(log::propose));
                 gaps.changes(clusters).forEach(log::propose);
+                ReusedGtidTags.changes(readModel.view()).forEach(log::propose);
             }
         });
     }

@@ -2,6 +2,7 @@ package io.quorate.readmodel;
 
 import io.quorate.model.Instance;
 import io.quorate.model.InstanceKey;
+import io.quorate.model.LostTail;
 import io.quorate.model.Member;
 import io.quorate.model.ReplicationChannel;
 import io.quorate.model.ServerStatus;
@@ -28,24 +29,29 @@ public record Quarantined(InstanceKey key, InstanceKey heir, GtidSet own, boolea
                         .filter(cluster ->
                                 cluster.topology().isAncestor(status.key(), status.primary()) && !status.isFenced())
                         .isEmpty())
-                .flatMap(status -> look(view, status.key(), status.primary(), status.recoveryUid()).stream())
+                .flatMap(status -> look(view, status).stream())
                 .toList();
     }
 
-    private static Optional<Quarantined> look(FleetView view, InstanceKey key, InstanceKey heir, String recovery) {
+    private static Optional<Quarantined> look(FleetView view, ServerStatus status) {
+        InstanceKey key = status.key();
+        InstanceKey heir = status.primary();
         Optional<Instance> back = view.member(key)
                 .filter(Member::isLastCheckValid)
                 .flatMap(Member::instance)
                 .filter(instance -> instance.channel()
                         .filter(ReplicationChannel::isReplicating)
                         .isEmpty());
-        Optional<GtidSet> had = view.member(heir)
-                .flatMap(Member::instance)
-                .flatMap(i -> i.gtid().executed());
+        Optional<Instance> successor = view.member(heir).flatMap(Member::instance);
+        Optional<GtidSet> had = successor.flatMap(i -> i.gtid().executed());
+        Optional<GtidSet> reused = view.member(key)
+                .flatMap(member -> successor.flatMap(next -> LostTail.reusedByReplaced(
+                        member, next, view.state().recoveries().failoverStart(status))));
         return back.flatMap(instance -> instance.gtid()
                 .executed()
                 .flatMap(has -> had.map(set -> OwnTransactions.of(has, set)))
+                .map(own -> reused.map(own::union).orElse(own))
                 .filter(own -> !own.isEmpty())
-                .map(own -> new Quarantined(key, heir, own, instance.isReadOnly(), recovery)));
+                .map(own -> new Quarantined(key, heir, own, instance.isReadOnly(), status.recoveryUid())));
     }
 }

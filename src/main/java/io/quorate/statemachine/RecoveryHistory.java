@@ -6,6 +6,7 @@ import io.quorate.model.InstanceKey;
 import io.quorate.model.RecoveryKind;
 import io.quorate.model.RecoveryRecord;
 import io.quorate.model.RecoveryStep;
+import io.quorate.model.ServerStatus;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
@@ -92,6 +93,13 @@ public record RecoveryHistory(
 
     public Optional<RecoveryRecord> recovery(String uid) {
         return find(uid).stream().findFirst();
+    }
+
+    /** When the failover began that set this status; empty after a planned takeover, or if the record has expired. */
+    public Optional<Instant> failoverStart(ServerStatus status) {
+        return recovery(status.recoveryUid())
+                .filter(recovery -> recovery.kind() != RecoveryKind.TAKEOVER && status.isOpen())
+                .map(RecoveryRecord::startedAt);
     }
 
     /** Resolves what a user typed: a UID, or the number that messages show. */

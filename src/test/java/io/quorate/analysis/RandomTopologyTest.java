@@ -141,6 +141,7 @@ class RandomTopologyTest {
         // No reading tells it.
         missing.remove(DiagnosisCode.PRIMARY_CANNOT_WRITE);
         missing.remove(DiagnosisCode.STUCK_REPLICA);
+        missing.remove(DiagnosisCode.INCOMPLETE_REPLICA);
         missing.remove(DiagnosisCode.PRIMARY_IDENTITY_CHANGED);
         missing.remove(DiagnosisCode.MULTIPLE_WRITABLE_PRIMARIES);
         forEachTopology((drawn, topology) -> topology.members()

@@ -20,13 +20,15 @@ import java.util.Set;
  * @param now when it was looked at
  * @param equivalences what earlier moves have shown
  * @param turnedAway servers whose clients a recovery has turned away, and that nobody has let rejoin since
+ * @param failedAt when the failover began that left the returning server behind
  */
 public record Situation(
         Topology topology,
         OperationPolicy policy,
         Instant now,
         Equivalences equivalences,
-        Set<InstanceKey> turnedAway) {
+        Set<InstanceKey> turnedAway,
+        Optional<Instant> failedAt) {
 
     public Situation {
         turnedAway = Set.copyOf(turnedAway);
@@ -34,7 +36,7 @@ public record Situation(
 
     /** With all clients where they want to be. */
     public Situation(Topology topology, OperationPolicy policy, Instant now, Equivalences equivalences) {
-        this(topology, policy, now, equivalences, Set.of());
+        this(topology, policy, now, equivalences, Set.of(), Optional.empty());
     }
 
     /** With no places that are known to be the same. */

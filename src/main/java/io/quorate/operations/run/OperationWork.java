@@ -20,6 +20,7 @@ import io.quorate.operations.plan.Situation;
 import io.quorate.operations.plan.move.Compatibility;
 import io.quorate.statemachine.RecoveryHistory;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.List;
 import java.util.NavigableSet;
 import java.util.Optional;
@@ -164,8 +165,14 @@ final class OperationWork {
 
     private Planned plan(Topology fresh, Concern concern) {
         return operation
-                .plan(new Situation(fresh, with.policy(), with.clock().instant(), with.equivalences(), turnedAway()))
+                .plan(new Situation(
+                        fresh, with.policy(), with.clock().instant(), with.equivalences(), turnedAway(), failedAt()))
                 .fold(ready -> withinLocks(ready, concern), refusal -> refusal);
+    }
+
+    private Optional<Instant> failedAt() {
+        RecoveryHistory history = with.log().state().recoveries();
+        return operation.returning().flatMap(history.servers()::of).flatMap(history::failoverStart);
     }
 
     private Set<InstanceKey> turnedAway() {

@@ -3,7 +3,9 @@ package io.quorate.recovery.run;
 import io.quorate.analysis.StallPolicy;
 import io.quorate.hooks.HookContext;
 import io.quorate.hooks.HookPoint;
+import io.quorate.model.Instance;
 import io.quorate.model.InstanceKey;
+import io.quorate.model.LostTail;
 import io.quorate.model.Member;
 import io.quorate.model.ServerIdentity;
 import io.quorate.recovery.plan.Measurement;
@@ -80,7 +82,8 @@ final class FailedPrimaryChecks {
         Optional<ServerIdentity> before =
                 assignment.topology().member(failed).flatMap(Member::instance).map(ServerIdentity::of);
         return place.look(failed, IDENTIFIES_WITHIN).thenApply(now -> {
-            if (before.flatMap(identity -> now.map(identity::isContinuedBy)).orElse(true)) {
+            if (before.flatMap(identity -> now.map(identity::isContinuedBy)).orElse(true)
+                    && now.filter(this::lacksReplicatedTail).isEmpty()) {
                 return Optional.of(evidence);
             }
             if (!isOtherServerReported.getAndSet(true)) {
@@ -88,6 +91,21 @@ final class FailedPrimaryChecks {
             }
             return Optional.empty();
         });
+    }
+
+    /**
+     * Whether the primary restarted without transactions that a replica had received. Once it has reused all their GTIDs,
+     * the replicas may have followed it, so the failover must stop; the analysis then reports the divergence.
+     */
+    private boolean lacksReplicatedTail(Instance primary) {
+        Instant now = place.with().clock().instant();
+        return assignment.topology().replicasOf(failed).stream()
+                .flatMap(replica -> LostTail.Received.of(replica.observation()).stream())
+                .flatMap(received -> received.lostBy(primary, now).stream())
+                .anyMatch(lost -> primary.gtid()
+                        .executed()
+                        .filter(all -> all.contains(lost))
+                        .isEmpty());
     }
 
     /**

@@ -100,7 +100,8 @@ public record Rejoin(InstanceKey server, InstanceKey below, boolean isCloned) im
     }
 
     private Planned asItIs(Checked<Pair> pair, Situation situation) {
-        return pair.unless(Rejoin::toOwnTransactions)
+        return pair.unless(p -> ReusedGtids.objection(server, p.successor(), situation))
+                .unless(Rejoin::toOwnTransactions)
                 .unless(Rejoin::toUnappliedTransactions)
                 .unless(Rejoin::toReach)
                 .unless(p -> toAccount(p, situation))

@@ -1,0 +1,80 @@
+package io.quorate.readiness;
+
+import io.quorate.analysis.Diagnosis;
+import io.quorate.analysis.DiagnosisCode;
+import io.quorate.model.InstanceKey;
+import io.quorate.model.LostTail;
+import io.quorate.model.Member;
+import io.quorate.model.ReplicationGap;
+import io.quorate.model.ServerStatus;
+import io.quorate.model.gtid.GtidSet;
+import io.quorate.readmodel.ClusterView;
+import io.quorate.readmodel.FleetView;
+import io.quorate.statemachine.NoteChange;
+import io.quorate.statemachine.RecoveryHistory;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+
+/** Stores what a {@link LostTail} has led to, because the evidence does not survive a restart of the node or the server. */
+final class ReusedGtidTags {
+
+    private ReusedGtidTags() {}
+
+    static List<NoteChange> changes(FleetView fleet) {
+        List<NoteChange> changes = new ArrayList<>();
+        RecoveryHistory history = fleet.state().recoveries();
+        for (ClusterView cluster : fleet.clusters()) {
+            cluster.diagnoses().forEach(diagnosis -> addOf(diagnosis, changes));
+            cluster.topology().members().stream()
+                    .filter(member -> isTagged(member) && isObsolete(member, cluster, history))
+                    .forEach(member -> changes.add(new NoteChange.DeleteTag(member.key(), LostTail.REUSED_TAG)));
+        }
+        for (ServerStatus status : history.servers().all()) {
+            if (status.isFenced()) {
+                fleet.member(status.key())
+                        .filter(member -> member.isLastCheckValid() && !isTagged(member))
+                        .flatMap(member -> reusedByFenced(member, status, fleet))
+                        .ifPresent(reused -> changes.add(tag(status.key(), reused)));
+            }
+        }
+        return changes;
+    }
+
+    private static void addOf(Diagnosis diagnosis, List<NoteChange> changes) {
+        Member member = diagnosis.facts().member();
+        if (diagnosis.facts().hasDiverged()) {
+            changes.add(new NoteChange.PutTag(
+                    member.key(), ReplicationGap.TAG, ReplicationGap.diverged().tagValue()));
+        }
+        if (!isTagged(member)) {
+            diagnosis.facts().reusedGtids().ifPresent(reused -> changes.add(tag(member.key(), reused)));
+        }
+    }
+
+    private static Optional<GtidSet> reusedByFenced(Member fenced, ServerStatus status, FleetView fleet) {
+        return fleet.member(status.primary())
+                .flatMap(Member::instance)
+                .flatMap(successor -> LostTail.reusedByReplaced(
+                        fenced, successor, fleet.state().recoveries().failoverStart(status)));
+    }
+
+    /** The server has been rebuilt as a replica, or has stayed the primary and its replicas follow it again. */
+    private static boolean isObsolete(Member server, ClusterView cluster, RecoveryHistory history) {
+        boolean isFollowed = cluster.topology().replicasOf(server.key()).stream()
+                        .anyMatch(Member::isReplicating)
+                && cluster.diagnoses().stream().noneMatch(d -> d.code() == DiagnosisCode.PRIMARY_IDENTITY_CHANGED);
+        return server.isLastCheckValid()
+                && !history.servers().isFenced(server.key())
+                && history.running().isEmpty()
+                && (isFollowed || (server.isReplicating() && !server.isCoPrimary()));
+    }
+
+    private static boolean isTagged(Member server) {
+        return server.annotations().tags().containsKey(LostTail.REUSED_TAG);
+    }
+
+    private static NoteChange tag(InstanceKey server, GtidSet reused) {
+        return new NoteChange.PutTag(server, LostTail.REUSED_TAG, reused.toLine());
+    }
+}

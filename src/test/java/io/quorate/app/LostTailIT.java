@@ -1,0 +1,138 @@
+package io.quorate.app;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.quorate.model.RecoveryRecord;
+import io.quorate.readmodel.Quarantined;
+import io.quorate.sandbox.SandboxServer;
+import io.quorate.sandbox.ServerDistribution;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
+
+/**
+ * A primary restarts without its last transactions, as after a power loss without {@code sync_binlog}, and gives their
+ * GTIDs to new ones.
+ */
+class LostTailIT {
+
+    private static final int FIRST_LOST = 1_000_000;
+    private static final int FIRST_NEW = 2_000_000;
+
+    @ParameterizedTest
+    @EnumSource(names = {"MYSQL_5_7", "MARIADB_11_4"})
+    void replicasThatHoldTheLostTransactionsAreReportedAndTheClusterIsNotReady(
+            ServerDistribution distribution, @TempDir Path folder) throws Exception {
+        HookGate gate = new HookGate(folder);
+        try (FailoverFixture fixture = start(distribution, gate)) {
+            SandboxServer primary = fixture.primary();
+            loseFiveRows(fixture, gate, folder);
+            insert(primary, FIRST_NEW, 20);
+            gate.open();
+            assertThat(fixture.awaitRecovery().successor()).isEmpty();
+            fixture.awaitDiagnosis(primary, "MasterIdentityChanged", "");
+            awaitNotReady(fixture);
+
+            for (SandboxServer replica : fixture.servers().replicas()) {
+                replica.execute("STOP SLAVE IO_THREAD", "START SLAVE IO_THREAD");
+            }
+
+            for (SandboxServer replica : fixture.servers().replicas()) {
+                FailoverFixture.waiting(replica + " receives the last row")
+                        .until(() -> Inspection.of(replica).hasRow(FIRST_NEW + 19));
+                assertThat(Inspection.of(replica).hasRow(FIRST_NEW)).isFalse();
+                fixture.awaitDiagnosis(replica, "IncompleteReplica", "");
+                FailoverFixture.waiting("the finding is stored")
+                        .until(() ->
+                                fixture.member(replica).annotations().tags().containsKey("incomplete-data"));
+            }
+            awaitNotReady(fixture);
+        }
+    }
+
+    @ParameterizedTest
+    @EnumSource(names = {"MYSQL_5_7", "MARIADB_11_4"})
+    void theFailoverContinuesAndTheOldPrimaryCannotRejoinWithReusedGtids(
+            ServerDistribution distribution, @TempDir Path folder) throws Exception {
+        HookGate gate = new HookGate(folder);
+        try (FailoverFixture fixture = start(distribution, gate)) {
+            SandboxServer old = fixture.primary();
+            loseFiveRows(fixture, gate, folder);
+            insert(old, FIRST_NEW, 2);
+            gate.open();
+
+            RecoveryRecord recovery = fixture.awaitSettled(fixture.awaitRecovery());
+
+            SandboxServer promoted = fixture.server(recovery.successor().orElseThrow());
+            assertThat(Inspection.of(promoted).hasRow(FIRST_LOST + 4)).isTrue();
+            assertThat(fixture.writable()).containsExactly(promoted);
+            assertRejoinIsRefused(fixture, old);
+
+            FailoverFixture.waiting("the finding is stored")
+                    .until(() -> fixture.member(old).annotations().tags().containsKey("reused-gtids"));
+            old.restart();
+            assertRejoinIsRefused(fixture, old);
+        }
+    }
+
+    private static FailoverFixture start(ServerDistribution distribution, HookGate gate) {
+        return FailoverFixture.start(
+                distribution, builder -> builder.replicas(2), Map.of("PreFailoverProcesses", List.of(gate.command())));
+    }
+
+    /** Returns with the primary restarted and writable, and the recovery held in its hook. */
+    private static void loseFiveRows(FailoverFixture fixture, HookGate gate, Path folder) throws Exception {
+        SandboxServer primary = fixture.primary();
+        Path copy = folder.resolve("copy");
+        fixture.load().stop();
+        primary.execute("FLUSH LOCAL ENGINE LOGS");
+        primary.pause();
+        run("cp", "-a", primary.dataFolder().toString(), copy.toString());
+        primary.resume();
+        insert(primary, FIRST_LOST, 5);
+        for (SandboxServer replica : fixture.servers().replicas()) {
+            FailoverFixture.waiting(replica + " has the rows")
+                    .until(() -> Inspection.of(replica).hasRow(FIRST_LOST + 4));
+        }
+        primary.kill();
+        run("rm", "-r", primary.dataFolder().toString());
+        run("mv", copy.toString(), primary.dataFolder().toString());
+        gate.awaitBegun();
+        primary.start();
+        primary.execute("SET GLOBAL read_only = 0");
+    }
+
+    private static void assertRejoinIsRefused(FailoverFixture fixture, SandboxServer old) {
+        FailoverFixture.waiting("the old primary is quarantined")
+                .until(() -> Quarantined.of(fixture.node().readModel().view()).stream()
+                        .anyMatch(server -> server.key().equals(old.key())));
+        assertThat(fixture.operator()
+                        .read("rejoin/" + old.key().host() + "/" + old.port())
+                        .path("Code")
+                        .asText())
+                .isEqualTo("ERROR");
+        assertThat(old.replication().source()).isEmpty();
+    }
+
+    private static void awaitNotReady(FailoverFixture fixture) {
+        FailoverFixture.waiting("the cluster is not ready")
+                .untilAsserted(() -> assertThat(fixture.operator()
+                                .read("v2/clusters/" + fixture.primary().key() + "/readiness")
+                                .findValuesAsText("state"))
+                        .contains("not_ready"));
+    }
+
+    private static void insert(SandboxServer server, int first, int count) {
+        for (int id = first; id < first + count; id++) {
+            server.execute("INSERT INTO " + WriteLoad.TABLE + " VALUES (" + id + ")");
+        }
+    }
+
+    private static void run(String... command) throws IOException, InterruptedException {
+        assertThat(new ProcessBuilder(command).start().waitFor()).isZero();
+    }
+}
