@@ -57,6 +57,16 @@ public record PrimaryRole(Optional<SemiSyncSettings> semiSync, boolean runsEvent
                         toRestore(member).map(role -> role.appliedTo(server)).orElse(server));
     }
 
+    /** The events that the member executes, or executed before a restart. */
+    public static List<ScheduledEvents.Name> intendedEvents(Member member) {
+        return member.instance()
+                .map(server -> toRestore(member)
+                        .filter(PrimaryRole::runsEvents)
+                        .map(role -> role.eventsOf(server))
+                        .orElseGet(() -> server.events().running()))
+                .orElse(List.of());
+    }
+
     private Instance appliedTo(Instance server) {
         SemiSync now = server.semiSync();
         return semiSyncFor(server)

@@ -127,6 +127,7 @@ final class EmergencyCrew {
                 && replica.isLastCheckValid()
                 && !replica.annotations().isInMaintenanceAt(now)
                 && ReconnectIntent.of(environment.recovery().log(), replica.key())
+                        .filter(intent -> replica.observation().otherChannels().stream().noneMatch(other -> other.source().equals(intent.source())))
                         .isPresent();
     }
 

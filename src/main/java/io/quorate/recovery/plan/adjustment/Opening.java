@@ -1,5 +1,9 @@
 package io.quorate.recovery.plan.adjustment;
 
+import java.util.stream.Collectors;
+import io.quorate.model.gtid.MariaDbGtidSet;
+import io.quorate.model.gtid.GtidSet;
+import io.quorate.model.ReplicationChannel;
 import io.quorate.model.Amount;
 import io.quorate.model.Instance;
 import io.quorate.model.InstanceKey;
@@ -24,11 +28,10 @@ public record Opening(InstanceKey key) implements Adjustment {
 
     @Override
     public List<InstanceKey> concerned(Topology known) {
-        boolean countsAcknowledgers = known.member(key).filter(Opening::isOpen).isPresent();
         return Stream.concat(
                         Stream.of(key),
                         known.replicasOf(key).stream()
-                                .filter(replica -> countsAcknowledgers && replica.isLastCheckValid())
+                                .filter(Member::isLastCheckValid)
                                 .map(Member::key))
                 .toList();
     }
@@ -59,10 +62,39 @@ public record Opening(InstanceKey key) implements Adjustment {
             return refused(key + " is a replica now, of "
                     + instance.channel().map(c -> c.source().toString()).orElse(""));
         }
+        // A commit that waits for its acknowledgement is on a replica before the primary counts it as executed.
+        if (instance.isReadOnly() && instance.semiSync().waitingCommits() == 0) {
+            for (Member replica : situation.replicasOf(key)) {
+                if (replica.instance().filter(other -> holdsLostWrites(other, instance)).isPresent()) {
+                    return refused(key + " has lost transactions of its own that " + replica.key()
+                            + " received, and would reuse their GTIDs; replace it with force-master-failover");
+                }
+            }
+        }
         return situation.topology().heads().stream()
                 .filter(member -> !member.key().equals(key) && isOpen(member))
                 .findFirst()
                 .flatMap(other -> refused(other.key() + " is already writable in the same cluster"));
+    }
+
+    /** The diagnosis can rest on probes of the replicas from before the crash, which do not show the last transactions. */
+    private static boolean holdsLostWrites(Instance replica, Instance primary) {
+        Optional<GtidSet> executed = primary.gtid().executed();
+        return executed.isPresent()
+                && Stream.of(replica.gtid().executed(), replica.channel().flatMap(ReplicationChannel::retrievedGtids))
+                        .flatMap(Optional::stream)
+                        .map(held -> writtenBy(primary, held))
+                        .anyMatch(own -> !own.isEmpty() && !executed.get().contains(own));
+    }
+
+    private static GtidSet writtenBy(Instance server, GtidSet transactions) {
+        return transactions.<GtidSet>fold(
+                oracle -> oracle.onlyUuids(oracle.sourceUuids().stream()
+                        .filter(uuid -> uuid.toString().equalsIgnoreCase(server.serverUuid()))
+                        .collect(Collectors.toSet())),
+                mariaDb -> MariaDbGtidSet.of(mariaDb.heads().stream()
+                        .filter(gtid -> gtid.server() == server.serverId())
+                        .toList()));
     }
 
     private long acknowledgers(Situation situation) {

@@ -1,5 +1,6 @@
 package io.quorate.recovery.run.adjustment;
 
+import java.util.List;
 import io.quorate.model.Annotations;
 import io.quorate.model.BinlogCoordinates;
 import io.quorate.model.Instance;
@@ -60,9 +61,10 @@ public final class Adjusting implements Repair {
     @Override
     public CompletionStage<Repaired> carryOut() {
         Topology known = place.assignment().topology();
-        return new FreshLook(
-                        place.lines(), place.with().operationIo(), place.with().clock(), LOOK_LIMIT)
-                .at(known, adjustment.concerned(known))
+        FreshLook look = new FreshLook(place.lines(), place.with().operationIo(), place.with().clock(), LOOK_LIMIT);
+        // The primary is probed last, so that no replica can seem to be ahead of it.
+        return look.at(known, adjustment.concerned(known).stream().filter(key -> !key.equals(primary)).toList())
+                .thenCompose(seen -> look.at(seen, List.of(primary)))
                 .thenApply(this::withRoleToRestore)
                 .thenCompose(this::adjust);
     }
