@@ -127,7 +127,8 @@ final class EmergencyCrew {
                 && replica.isLastCheckValid()
                 && !replica.annotations().isInMaintenanceAt(now)
                 && ReconnectIntent.of(environment.recovery().log(), replica.key())
-                        .filter(intent -> replica.observation().otherChannels().stream().noneMatch(other -> other.source().equals(intent.source())))
+                        .filter(intent -> replica.observation().otherChannels().stream()
+                                .noneMatch(other -> other.source().equals(intent.source())))
                         .isPresent();
     }
 

@@ -107,7 +107,7 @@ class RestartedServersIT {
 
     @Test
     @Tag("long")
-    void theSameOnMariaDb() {
+    void aWaitingApplierIsReleasedOnMariaDb() {
         applierIsReleased(MARIADB_11_4);
     }
 

@@ -31,6 +31,7 @@ class StallIT {
             primary.execute("INSERT INTO " + WriteLoad.TABLE + " VALUES (2000000000)");
 
             primary.link().orElseThrow().stallAllBut("repl");
+            endDowntime(fixture);
 
             fixture.awaitFailingFor(primary, Duration.ofSeconds(3));
             fixture.assertNothingWasDone();
@@ -47,6 +48,7 @@ class StallIT {
             restartInDowntime(fixture);
 
             fixture.primary().kill();
+            endDowntime(fixture);
 
             waiting("a recovery starts")
                     .atMost(BEFORE_THE_NEXT_RETRY)
@@ -119,7 +121,13 @@ class StallIT {
                 .until(() -> fixture.member(primary).isLastCheckValid()
                         && fixture.servers().replicas().stream()
                                 .allMatch(replica -> isWaitingToRetry(fixture, replica)));
-        fixture.operator().command("end-downtime/" + path(primary));
+    }
+
+    /** Only once the primary has failed again: until then the downtime keeps the replicas from being reconnected. */
+    private static void endDowntime(FailoverFixture fixture) {
+        waiting("the node sees the failure")
+                .until(() -> !fixture.member(fixture.primary()).isLastCheckValid());
+        fixture.operator().command("end-downtime/" + path(fixture.primary()));
     }
 
     private static boolean isWaitingToRetry(FailoverFixture fixture, SandboxServer replica) {

@@ -60,10 +60,14 @@ class RoleRestorationTest {
 
     @Test
     void aPrimaryThatLostWritesWhichAReplicaReceivedStaysReadOnly() {
-        assertThat(steps("db1 read-only gtid=1-995\n+ db2 gtid=1-990 retrieved=1-1000")).isEmpty();
-        assertThat(steps("db1 mariadb read-only gtid=0-1-995\n+ db2 mariadb gtid=0-1-1000")).isEmpty();
-        assertThat(steps("db1 read-only gtid=1-1000\n+ db2 gtid=1-990 retrieved=1-1000 errant=1-2")).hasSize(1);
-        assertThat(steps("db1 mariadb read-only gtid=0-1-1000\n+ db2 mariadb gtid=0-1-1000,7-9-5")).hasSize(1);
+        assertThat(steps("db1 read-only gtid=1-995\n+ db2 gtid=1-990 retrieved=1-1000"))
+                .isEmpty();
+        assertThat(steps("db1 mariadb read-only gtid=0-1-995\n+ db2 mariadb gtid=0-1-1000"))
+                .isEmpty();
+        assertThat(steps("db1 read-only gtid=1-1000\n+ db2 gtid=1-990 retrieved=1-1000 errant=1-2"))
+                .hasSize(1);
+        assertThat(steps("db1 mariadb read-only gtid=0-1-1000\n+ db2 mariadb gtid=0-1-1000,7-9-5"))
+                .hasSize(1);
     }
 
     @Test

@@ -1,16 +1,15 @@
 package io.quorate.recovery.plan.adjustment;
 
-import java.util.stream.Collectors;
-import io.quorate.model.gtid.MariaDbGtidSet;
-import io.quorate.model.gtid.GtidSet;
-import io.quorate.model.ReplicationChannel;
 import io.quorate.model.Amount;
 import io.quorate.model.Instance;
 import io.quorate.model.InstanceKey;
 import io.quorate.model.Member;
 import io.quorate.model.PrimaryRole;
+import io.quorate.model.ReplicationChannel;
 import io.quorate.model.SemiSyncSettings;
 import io.quorate.model.Topology;
+import io.quorate.model.gtid.GtidSet;
+import io.quorate.model.gtid.MariaDbGtidSet;
 import io.quorate.operations.plan.Planned;
 import io.quorate.operations.plan.Planned.Refusal;
 import io.quorate.operations.plan.RefusalCode;
@@ -18,6 +17,7 @@ import io.quorate.operations.plan.Situation;
 import io.quorate.operations.plan.server.SwitchReadOnly;
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
@@ -65,7 +65,9 @@ public record Opening(InstanceKey key) implements Adjustment {
         // A commit that waits for its acknowledgement is on a replica before the primary counts it as executed.
         if (instance.isReadOnly() && instance.semiSync().waitingCommits() == 0) {
             for (Member replica : situation.replicasOf(key)) {
-                if (replica.instance().filter(other -> holdsLostWrites(other, instance)).isPresent()) {
+                if (replica.instance()
+                        .filter(other -> holdsLostWrites(other, instance))
+                        .isPresent()) {
                     return refused(key + " has lost transactions of its own that " + replica.key()
                             + " received, and would reuse their GTIDs; replace it with force-master-failover");
                 }

@@ -1,6 +1,5 @@
 package io.quorate.recovery.run.adjustment;
 
-import java.util.List;
 import io.quorate.model.Annotations;
 import io.quorate.model.BinlogCoordinates;
 import io.quorate.model.Instance;
@@ -20,6 +19,7 @@ import io.quorate.recovery.run.RecoveryContext;
 import io.quorate.recovery.run.Repair;
 import io.quorate.statemachine.ClusterState;
 import java.time.Duration;
+import java.util.List;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
@@ -61,9 +61,14 @@ public final class Adjusting implements Repair {
     @Override
     public CompletionStage<Repaired> carryOut() {
         Topology known = place.assignment().topology();
-        FreshLook look = new FreshLook(place.lines(), place.with().operationIo(), place.with().clock(), LOOK_LIMIT);
+        FreshLook look = new FreshLook(
+                place.lines(), place.with().operationIo(), place.with().clock(), LOOK_LIMIT);
         // The primary is probed last, so that no replica can seem to be ahead of it.
-        return look.at(known, adjustment.concerned(known).stream().filter(key -> !key.equals(primary)).toList())
+        return look.at(
+                        known,
+                        adjustment.concerned(known).stream()
+                                .filter(key -> !key.equals(primary))
+                                .toList())
                 .thenCompose(seen -> look.at(seen, List.of(primary)))
                 .thenApply(this::withRoleToRestore)
                 .thenCompose(this::adjust);
