@@ -1,5 +1,6 @@
 package io.quorate.mysql;
 
+import java.util.List;
 import io.quorate.model.InstanceKey;
 import io.quorate.mysql.sql.ServerException;
 import java.util.Optional;
@@ -15,6 +16,12 @@ public interface Cloning {
      * program's account needs for it, {@code BACKUP_ADMIN}.
      */
     void offer() throws ServerException;
+
+    /**
+     * The tables whose rows a clone of this server would lack, each with its engine. Empty if the account cannot see all
+     * tables.
+     */
+    Optional<List<String>> tablesLeftEmpty() throws ServerException;
 
     /** Loads the plugin where it is missing, so that this server can take a copy. Nothing is lost yet. */
     void prepare() throws ServerException;

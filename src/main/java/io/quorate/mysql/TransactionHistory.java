@@ -1,5 +1,7 @@
 package io.quorate.mysql;
 
+import io.quorate.model.gtid.MariaDbGtidSet;
+import io.quorate.model.BinlogCoordinates;
 import io.quorate.model.gtid.Gtid;
 import io.quorate.model.gtid.GtidSet;
 import io.quorate.mysql.sql.ServerException;
@@ -35,6 +37,21 @@ public interface TransactionHistory {
     /** Makes a server without a history (MySQL) know these transactions as executed and gone. */
     void setPurged(GtidSet set) throws ServerException;
 
-    /** Lets a MariaDB server whose channels stand still replicate on from where its own binary log ends. */
+    /**
+     * Sets each domain of MariaDB's {@code gtid_slave_pos} to the later of its present value and {@code gtid_binlog_pos}.
+     * Like every change of that variable, this pauses the channels that are running.
+     */
     void adoptOwnPosition() throws ServerException;
+
+    /** The GTID position at these coordinates of a MariaDB server's binary log; empty if the file is gone. */
+    Optional<MariaDbGtidSet> positionAt(BinlogCoordinates coordinates) throws ServerException;
+
+    /** Sets these domains of MariaDB's {@code gtid_slave_pos}, and keeps the others. */
+    void continueAt(MariaDbGtidSet position) throws ServerException;
+
+    /**
+     * Makes a MariaDB server number its next transactions above those that it has replicated, even if its binary log was
+     * reset since. Sends nothing to MySQL.
+     */
+    void continueNumbering() throws ServerException;
 }

@@ -103,6 +103,7 @@ public final class RejoinWatch {
         }
         refresh(with.log().state().recoveries());
         Optional.ofNullable(returnees.get(seen.key()))
+                .filter(this::isAwaited)
                 .filter(returnee -> !history.areDisabled() && onReturn(returnee) != OnReturn.NEVER)
                 .filter(returnee -> isSeenSince(seen, returnee))
                 .filter(returnee -> !decided.contains(name(returnee)))
@@ -116,6 +117,11 @@ public final class RejoinWatch {
             history = latest;
             returnees = Returnees.of(history, within, now());
         }
+    }
+
+    /** The list of returnees is rebuilt only when the history changes, which can be long after the limit. */
+    private boolean isAwaited(Returnee returnee) {
+        return Returnees.isRecent(returnee.recovery(), within, now());
     }
 
     private OnReturn onReturn(Returnee returnee) {
@@ -165,6 +171,10 @@ public final class RejoinWatch {
     }
 
     private void attempt(Returnee returnee, Rejoin rejoin) {
+        if (!isAwaited(returnee)) {
+            notBefore.remove(returnee.key());
+            return;
+        }
         notBefore.put(returnee.key(), Instant.MAX);
         var unused = operator.run(OperationRequest.of(rejoin, "automatic rejoin"))
                 .whenComplete((report, failure) -> {

@@ -40,11 +40,13 @@ final class Returnees {
                         .recovery(status.recoveryUid())
                         .filter(recovery -> recovery.kind().replacesHead()
                                 && recovery.successor().isPresent())
-                        .filter(recovery -> recovery.ended()
-                                .filter(end -> now.isBefore(end.plus(within)))
-                                .isPresent())
+                        .filter(recovery -> isRecent(recovery, within, now))
                         .map(recovery -> new Returnee(status, recovery))
                         .stream())
                 .collect(Collectors.toMap(Returnee::key, returnee -> returnee));
+    }
+
+    static boolean isRecent(RecoveryRecord recovery, Duration within, Instant now) {
+        return recovery.ended().filter(end -> now.isBefore(end.plus(within))).isPresent();
     }
 }

@@ -109,6 +109,25 @@ class RejoinWatchTest {
     }
 
     @Test
+    void theTimeLimitHoldsWhileTheHistoryIsUnchanged() {
+        look("db2");
+        now = now.plus(Duration.ofHours(25));
+        see(RETURNED);
+        look("db1");
+        assertThat(asked).isEmpty();
+    }
+
+    @Test
+    void noCloneBeginsAfterTheTimeLimit() {
+        answer = request -> {
+            now = now.plus(Duration.ofHours(25));
+            return new OperationReport.Refused(request.operation(), Refusal.of(RefusalCode.PURGED, "purged"));
+        };
+        look(watch(OnReturn.CLONE), "db1");
+        assertThat(asked).containsExactly("let db1:3306 rejoin below db2:3306");
+    }
+
+    @Test
     void aLostReplicaDoesToo() {
         see("""
                 db2 primary

@@ -45,6 +45,7 @@ public sealed interface Dialect permits MySqlDialect, MariaDbDialect {
     static String waitingAppliersIn(String schema) {
         return "SELECT state FROM " + schema
                 + ".processlist WHERE user = 'system user' AND (state LIKE 'Waiting for %lock'"
+                + " OR state LIKE 'Waiting for semi-sync ACK%'"
                 + " OR state IN ('Waiting for table flush', 'Waiting for disk space'))";
     }
 

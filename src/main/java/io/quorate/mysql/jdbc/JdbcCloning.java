@@ -1,5 +1,6 @@
 package io.quorate.mysql.jdbc;
 
+import java.util.regex.Pattern;
 import io.quorate.model.InstanceKey;
 import io.quorate.mysql.Accounts;
 import io.quorate.mysql.Cloning;
@@ -27,6 +28,19 @@ final class JdbcCloning implements Cloning {
             + " begin_time < NOW() - INTERVAL (SELECT variable_value FROM performance_schema.global_status"
             + " WHERE variable_name = 'Uptime') SECOND AS is_older_than_server FROM performance_schema.clone_status";
 
+    /** The other excluded engines keep no rows on the server's disk. */
+    private static final String NOT_CLONED =
+            "SELECT CONCAT(table_schema, '.', table_name, ' (', engine, ')') FROM information_schema.tables"
+                    + " WHERE table_type = 'BASE TABLE'"
+                    + " AND UPPER(engine) NOT IN ('INNODB', 'PERFORMANCE_SCHEMA', 'MEMORY', 'BLACKHOLE', 'FEDERATED', 'MRG_MYISAM')"
+                    + " AND NOT (table_schema = 'mysql' AND table_name IN ('general_log', 'slow_log'))"
+                    + " ORDER BY table_schema, table_name";
+
+    /** {@code information_schema.tables} lists only tables on which the account has a privilege. */
+    private static final Pattern SEES_ALL_TABLES = Pattern.compile(
+            "GRANT (.*, )?(ALL PRIVILEGES|SELECT|INSERT|UPDATE|DELETE|CREATE|DROP|REFERENCES|INDEX|ALTER|SHOW VIEW|TRIGGER)"
+                    + "(, .*)? ON \\*\\.\\* TO .*");
+
     private final Calls calls;
     private final Calls onNewConnection;
     private final Accounts accounts;
@@ -49,6 +63,20 @@ final class JdbcCloning implements Cloning {
                     "SET SESSION lock_wait_timeout = DEFAULT"));
             return load(session);
         });
+    }
+
+    @Override
+    public Optional<List<String>> tablesLeftEmpty() throws ServerException {
+        return calls.call(session -> {
+            List<String> tables = firstColumn(session.ask(NOT_CLONED));
+            boolean isKnown = !tables.isEmpty()
+                    || firstColumn(session.ask("SHOW GRANTS")).stream().anyMatch(SEES_ALL_TABLES.asMatchPredicate());
+            return isKnown ? Optional.of(tables) : Optional.empty();
+        });
+    }
+
+    private static List<String> firstColumn(List<Row> rows) {
+        return rows.stream().flatMap(row -> row.first().stream()).toList();
     }
 
     @Override

@@ -1,5 +1,8 @@
 package io.quorate.mysql.jdbc;
 
+import io.quorate.mysql.sql.SqlText;
+import io.quorate.model.gtid.MariaDbGtidSet;
+import io.quorate.model.BinlogCoordinates;
 import io.quorate.model.ReplicationChannel;
 import io.quorate.model.ReplicationError;
 import io.quorate.model.gtid.Gtid;
@@ -162,6 +165,40 @@ public final class JdbcTransactionHistory implements TransactionHistory {
 
     @Override
     public void adoptOwnPosition() throws ServerException {
-        calls.call(session -> session.ask(Statements.ADOPT_OWN_POSITION));
+        calls.call(session -> {
+            position(session).mergeBinaryLog();
+            return true;
+        });
+    }
+
+    @Override
+    public Optional<MariaDbGtidSet> positionAt(BinlogCoordinates coordinates) throws ServerException {
+        return calls.call(session -> {
+            Optional<String> text = Row.firstOf(session.ask("SELECT BINLOG_GTID_POS("
+                    + SqlText.quote(coordinates.file()) + ", " + coordinates.position() + ")"));
+            return text.isEmpty() ? Optional.empty() : Optional.of(MariaDbPosition.parse(text.get()));
+        });
+    }
+
+    @Override
+    public void continueAt(MariaDbGtidSet position) throws ServerException {
+        calls.call(session -> {
+            position(session).continueAt(position);
+            return true;
+        });
+    }
+
+    @Override
+    public void continueNumbering() throws ServerException {
+        calls.call(session -> {
+            if (operations.isMariaDb(session)) {
+                position(session).continueNumbering();
+            }
+            return true;
+        });
+    }
+
+    private MariaDbPosition position(Session session) throws SQLException {
+        return new MariaDbPosition(session, operations.dialect(session), status);
     }
 }

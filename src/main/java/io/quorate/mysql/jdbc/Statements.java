@@ -25,7 +25,8 @@ import java.util.Map;
 public final class Statements {
 
     public static final String FLUSH_BINARY_LOGS = "FLUSH BINARY LOGS";
-    public static final String ADOPT_OWN_POSITION = "SET GLOBAL gtid_slave_pos = @@GLOBAL.gtid_binlog_pos";
+    public static final String READ_MARIADB_POSITIONS = "SELECT @@GLOBAL.gtid_slave_pos AS replicated,"
+            + " @@GLOBAL.gtid_binlog_pos AS logged, @@GLOBAL.log_bin AS has_binary_log";
     public static final String INSTALL_CLONE = "INSTALL PLUGIN clone SONAME 'mysql_clone.so'";
     static final String START_SCHEDULER = "SET GLOBAL event_scheduler = ON";
 
@@ -188,6 +189,17 @@ public final class Statements {
 
     public static String setGtidPurged(String set) {
         return "SET GLOBAL gtid_purged = " + SqlText.quote(set);
+    }
+
+    public static String setReplicaPosition(String position) {
+        return "SET GLOBAL gtid_slave_pos = " + SqlText.quote(position);
+    }
+
+    /** What precedes making the server writable; see {@link io.quorate.mysql.TransactionHistory#continueNumbering}. */
+    public List<String> continueNumbering() {
+        return version.isMariaDb()
+                ? List.of(setReplicaPosition("<its applied position; sent only if its binary log is behind that>"))
+                : List.of();
     }
 
     public static String killQuery(long connectionId) {

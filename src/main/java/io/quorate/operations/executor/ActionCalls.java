@@ -2,6 +2,9 @@ package io.quorate.operations.executor;
 
 import static io.quorate.operations.executor.StepCalls.statement;
 
+import io.quorate.model.ReplicationChannel;
+import io.quorate.model.gtid.MariaDbGtidSet;
+import io.quorate.model.BinlogCoordinates;
 import io.quorate.mysql.BinaryLogFile;
 import io.quorate.mysql.BinaryLogs;
 import io.quorate.mysql.FailingTransaction;
@@ -180,6 +183,33 @@ public final class ActionCalls implements ServerAction.Cases<Call> {
     @Override
     public Call continueFromOwnLog(ServerAction.ContinueFromOwnLog action) {
         return statement(() -> line.history().adoptOwnPosition());
+    }
+
+    @Override
+    public Call continueAtCoordinates(ServerAction.ContinueAtCoordinates action) {
+        return () -> {
+            Optional<BinlogCoordinates> applied = line.readStatus()
+                    .channel(action.channel())
+                    .map(ReplicationChannel::executedCoordinates)
+                    .filter(coordinates -> !coordinates.isEmpty());
+            if (applied.isEmpty()) {
+                // The channel has never had coordinates, so gtid_slave_pos is all that is known.
+                return Optional.empty();
+            }
+            Optional<MariaDbGtidSet> position =
+                    lines.to(action.source()).history().positionAt(applied.get());
+            if (position.isEmpty()) {
+                return Optional.of(action.source() + " has no binary log event at " + applied.get()
+                        + ", so the GTID position is unknown; let the replica apply its relay logs, then retry");
+            }
+            line.history().continueAt(position.get());
+            return Optional.empty();
+        };
+    }
+
+    @Override
+    public Call compareWithSource(ServerAction.CompareWithSource action) {
+        return () -> new CompletenessCheck(line, lines.to(action.source()), pause).run(action);
     }
 
     @Override

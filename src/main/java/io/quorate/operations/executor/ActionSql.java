@@ -107,7 +107,18 @@ final class ActionSql implements ServerAction.Cases<List<String>> {
 
     @Override
     public List<String> continueFromOwnLog(ServerAction.ContinueFromOwnLog action) {
-        return List.of(Statements.ADOPT_OWN_POSITION);
+        return List.of(Statements.setReplicaPosition("<per domain, the later of gtid_slave_pos and gtid_binlog_pos>"));
+    }
+
+    @Override
+    public List<String> continueAtCoordinates(ServerAction.ContinueAtCoordinates action) {
+        return List.of(Statements.setReplicaPosition(
+                "<BINLOG_GTID_POS of its applied coordinates on " + action.source() + ">"));
+    }
+
+    @Override
+    public List<String> compareWithSource(ServerAction.CompareWithSource action) {
+        return List.of();
     }
 
     @Override

@@ -1,6 +1,5 @@
 package io.quorate.operations.executor;
 
-import io.quorate.model.Instance;
 import io.quorate.model.InstanceKey;
 import io.quorate.model.Member;
 import io.quorate.model.Topology;
@@ -52,8 +51,7 @@ public final class PlanPreview {
         for (Step step : strand.steps()) {
             List<String> sql = topology.member(step.key())
                     .flatMap(Member::instance)
-                    .map(Instance::version)
-                    .map(version -> step.match(new StepSql(version, source -> asTold(source, topology))))
+                    .map(server -> step.match(new StepSql(server.version(), server.channels(), source -> asTold(source, topology))))
                     .orElse(List.of());
             lines.add(new Preview.Line(stage, step.key(), step.describe(), sql));
         }

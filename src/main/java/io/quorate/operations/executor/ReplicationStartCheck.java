@@ -1,5 +1,6 @@
 package io.quorate.operations.executor;
 
+import io.quorate.model.ReplicationError;
 import io.quorate.model.BinlogCoordinates;
 import io.quorate.model.InstanceKey;
 import io.quorate.model.ReplicationChannel;
@@ -46,7 +47,11 @@ final class ReplicationStartCheck {
             }
             Optional<String> stopped = channel.flatMap(StepCalls::whyStopped);
             if (stopped.isPresent() || System.nanoTime() - end > 0) {
-                return Optional.of(stopped.orElse("it does not replicate yet"));
+                String ioError = channel.map(ReplicationChannel::ioError)
+                        .filter(ReplicationError::isPresent)
+                        .map(error -> ": I/O error " + error)
+                        .orElse("");
+                return Optional.of(stopped.orElse("it does not replicate yet" + ioError));
             }
             if (channel.isPresent() && looks % LOOKS_IN_VAIN == 0) {
                 InstanceKey source = channel.get().source();

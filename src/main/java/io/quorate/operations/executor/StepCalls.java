@@ -1,5 +1,6 @@
 package io.quorate.operations.executor;
 
+import java.util.List;
 import io.quorate.model.BinlogCoordinates;
 import io.quorate.model.ReplicationChannel;
 import io.quorate.model.gtid.GtidSet;
@@ -182,8 +183,10 @@ final class StepCalls implements Step.Cases<StepCalls.Call> {
 
     @Override
     public Call changeSource(Step.ChangeSource step) {
-        Positioning positioning = positioning(step);
         return () -> {
+            boolean isMariaDbGtid = step.positioning() == ReplicationChannel.Positioning.MARIADB_GTID;
+            Positioning positioning =
+                    positioning(step, isMariaDbGtid ? line.readStatus().channels() : List.of());
             Optional<BinlogCoordinates> at = step.position().flatMap(readings::resolve);
             if (step.position().isPresent() && at.isEmpty()) {
                 return notRead(step.position().get());
@@ -210,8 +213,16 @@ final class StepCalls implements Step.Cases<StepCalls.Call> {
                         before.source().reattached(), before.executedCoordinates(), step.source(), place));
     }
 
-    static Positioning positioning(Step.ChangeSource step) {
-        if (step.isReceiverOnly()) {
+    /**
+     * A MariaDB channel that uses GTIDs keeps its mode: with {@code current_pos}, {@code gtid_slave_pos} may be far behind
+     * what the server has applied.
+     */
+    static Positioning positioning(Step.ChangeSource step, List<ReplicationChannel> channels) {
+        boolean keepsMode = step.positioning() == ReplicationChannel.Positioning.MARIADB_GTID
+                && channels.stream()
+                        .filter(channel -> channel.source().reattached().isValid())
+                        .anyMatch(channel -> channel.name().equals(step.channel()) && channel.usesGtid());
+        if (step.isReceiverOnly() || keepsMode) {
             return Positioning.UNCHANGED;
         }
         return switch (step.positioning()) {
@@ -262,6 +273,9 @@ final class StepCalls implements Step.Cases<StepCalls.Call> {
             if (step.isForced()) {
                 ForcedReadOnly.close(line, lines.another(step.key()), step.withSuper(), step.limit(), blocking);
             } else {
+                if (!step.readOnly()) {
+                    line.history().continueNumbering();
+                }
                 line.setReadOnly(step.readOnly(), step.withSuper(), step.limit());
             }
         });

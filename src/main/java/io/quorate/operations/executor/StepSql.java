@@ -1,9 +1,11 @@
 package io.quorate.operations.executor;
 
+import io.quorate.model.ReplicationChannel;
+import io.quorate.model.ServerVersion;
+import java.util.ArrayList;
 import io.quorate.model.BinlogCoordinates;
 import io.quorate.model.InstanceKey;
 import io.quorate.model.Secret;
-import io.quorate.model.ServerVersion;
 import io.quorate.mysql.ReplicationCredentials;
 import io.quorate.mysql.SourceChange;
 import io.quorate.mysql.jdbc.Statements;
@@ -22,11 +24,13 @@ final class StepSql implements Step.Cases<List<String>> {
     private static final long LATER = Long.MAX_VALUE;
 
     private final Statements sql;
+    private final List<ReplicationChannel> channels;
     private final UnaryOperator<InstanceKey> names;
 
     /** @param names by which replicas are told of their sources */
-    StepSql(ServerVersion version, UnaryOperator<InstanceKey> names) {
+    StepSql(ServerVersion version, List<ReplicationChannel> channels, UnaryOperator<InstanceKey> names) {
         this.sql = Statements.of(version);
+        this.channels = channels;
         this.names = names;
     }
 
@@ -81,7 +85,7 @@ final class StepSql implements Step.Cases<List<String>> {
     public List<String> changeSource(Step.ChangeSource step) {
         SourceChange change = new SourceChange(
                 names.apply(step.source()),
-                StepCalls.positioning(step),
+                StepCalls.positioning(step, channels),
                 step.position().map(StepSql::place));
         return List.of(legible(sql.changeSource(step.channel(), change)));
     }
@@ -117,7 +121,9 @@ final class StepSql implements Step.Cases<List<String>> {
 
     @Override
     public List<String> setReadOnly(Step.SetReadOnly step) {
-        return sql.setReadOnly(step.readOnly(), step.withSuper(), step.limit());
+        List<String> statements = new ArrayList<>(step.readOnly() ? List.of() : sql.continueNumbering());
+        statements.addAll(sql.setReadOnly(step.readOnly(), step.withSuper(), step.limit()));
+        return statements;
     }
 
     /** The variable's name depends on the plugin that the server has loaded. */

@@ -50,6 +50,10 @@ public sealed interface ServerAction {
 
         T continueFromOwnLog(ContinueFromOwnLog action);
 
+        T continueAtCoordinates(ContinueAtCoordinates action);
+
+        T compareWithSource(CompareWithSource action);
+
         T releaseCommits(ReleaseCommits action);
 
         T disconnectClients(DisconnectClients action);
@@ -257,8 +261,8 @@ public sealed interface ServerAction {
     }
 
     /**
-     * A MariaDB server that was a primary begins to replicate where its own binary log ends: what it wrote itself counts as
-     * replicated. Replication must be stopped.
+     * A MariaDB server that was a primary counts what it wrote as replicated. Domains that its binary log lacks keep their
+     * position.
      */
     record ContinueFromOwnLog() implements ServerAction {
         @Override
@@ -269,6 +273,42 @@ public sealed interface ServerAction {
         @Override
         public <T> T match(Cases<T> cases) {
             return cases.continueFromOwnLog(this);
+        }
+    }
+
+    /**
+     * Translates the applied coordinates of a stopped MariaDB channel into its GTID position. {@code gtid_slave_pos} is
+     * unrelated to the coordinates after a restore, and can be ahead of them while relay logs are unapplied.
+     */
+    record ContinueAtCoordinates(String channel, InstanceKey source) implements ServerAction {
+
+        @Override
+        public String describe() {
+            return "set gtid_slave_pos to its applied position in the binary log of " + source;
+        }
+
+        @Override
+        public <T> T match(Cases<T> cases) {
+            return cases.continueAtCoordinates(this);
+        }
+    }
+
+    /** Fails if the replica skips transactions of its source, or applies nothing of its backlog in this time. */
+    record CompareWithSource(String channel, InstanceKey source, Duration patience) implements ServerAction {
+
+        @Override
+        public String describe() {
+            return "compare its transactions with those of " + source + " (at most " + patience.toSeconds() + " s)";
+        }
+
+        @Override
+        public Duration limit() {
+            return patience.plus(Step.STATEMENT_LIMIT);
+        }
+
+        @Override
+        public <T> T match(Cases<T> cases) {
+            return cases.compareWithSource(this);
         }
     }
 

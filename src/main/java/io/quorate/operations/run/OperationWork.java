@@ -104,7 +104,7 @@ final class OperationWork {
     private CompletionStage<OperationReport> goOn() {
         Topology known = known();
         Scope scope = new Scope(known, within(known, operation.concern(known)));
-        return request.isDryRun() ? look(scope).thenApply(fresh -> preview(fresh, scope.concern())) : lock(scope);
+        return request.isDryRun() ? look(scope).thenCompose(fresh -> plan(fresh, scope.concern()).thenApply(planned -> preview(planned, fresh, scope.concern()))) : lock(scope);
     }
 
     private OperationReport broken(Throwable failure) {
@@ -159,15 +159,23 @@ final class OperationWork {
     }
 
     private CompletionStage<Topology> look(Scope scope) {
+        NavigableSet<InstanceKey> sources = new TreeSet<>(scope.concern().looked());
+        sources.removeAll(scope.concern().changed());
         return new FreshLook(lines, with.operationIo(), with.clock())
-                .at(scope.known(), scope.concern().looked());
+                .at(scope.known(), scope.concern().looked())
+                .thenApplyAsync(fresh -> PurgedGtids.addTo(fresh, sources, lines), with.operationIo());
     }
 
-    private Planned plan(Topology fresh, Concern concern) {
-        return operation
+    private CompletionStage<Planned> plan(Topology fresh, Concern concern) {
+        Planned planned = operation
                 .plan(new Situation(
                         fresh, with.policy(), with.clock().instant(), with.equivalences(), turnedAway(), failedAt()))
                 .fold(ready -> withinLocks(ready, concern), refusal -> refusal);
+        return planned instanceof Planned.Ready ready
+                ? CompletableFuture.supplyAsync(
+                        () -> new DataChecks(fresh, lines).refusal(ready.plan()).<Planned>map(refusal -> refusal).orElse(ready),
+                        with.operationIo())
+                : CompletableFuture.completedFuture(planned);
     }
 
     private Optional<Instant> failedAt() {
@@ -199,8 +207,8 @@ final class OperationWork {
                         "retry the operation");
     }
 
-    private OperationReport preview(Topology fresh, Concern concern) {
-        return plan(fresh, concern)
+    private OperationReport preview(Planned planned, Topology fresh, Concern concern) {
+        return planned
                 .fold(
                         ready -> {
                             Previews.Shown shown = previews.show(
@@ -223,7 +231,7 @@ final class OperationWork {
     }
 
     private CompletionStage<OperationReport> decide(Topology fresh, Concern concern) {
-        return plan(fresh, concern).fold(ready -> agreed(ready, fresh, concern), this::refused);
+        return plan(fresh, concern).thenCompose(planned -> planned.fold(ready -> agreed(ready, fresh, concern), this::refused));
     }
 
     /** Who gave a plan's id wants exactly that plan. */

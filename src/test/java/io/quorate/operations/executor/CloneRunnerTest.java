@@ -96,6 +96,11 @@ class CloneRunnerTest {
         }
 
         @Override
+        public Optional<List<String>> tablesLeftEmpty() {
+            throw new UnsupportedOperationException("this server takes a copy");
+        }
+
+        @Override
         public void prepare() {}
 
         @Override

@@ -2,6 +2,8 @@ package io.quorate.operations.executor;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.quorate.model.gtid.MariaDbGtidSet;
+import io.quorate.model.BinlogCoordinates;
 import io.quorate.model.InstanceKey;
 import io.quorate.model.ProbeFailure;
 import io.quorate.model.gtid.Gtid;
@@ -112,6 +114,21 @@ class HistoryResetTest {
         @Override
         public Optional<FailingTransaction> failing(String channel) {
             return Optional.empty();
+        }
+
+        @Override
+        public Optional<MariaDbGtidSet> positionAt(BinlogCoordinates coordinates) {
+            throw new UnsupportedOperationException();
+        }
+
+        @Override
+        public void continueAt(MariaDbGtidSet position) {
+            throw new UnsupportedOperationException();
+        }
+
+        @Override
+        public void continueNumbering() {
+            throw new UnsupportedOperationException();
         }
 
         @Override

@@ -84,6 +84,6 @@ class ReplicationStartCheckTest {
         await(new Step.AwaitReplicating(REPLICA, "", Duration.ZERO));
         servers.server("db1").comeUp();
         assertThat(await(new Step.AwaitReplicating(REPLICA, "", Duration.ofMillis(100))))
-                .contains("it does not replicate yet");
+                .contains("it does not replicate yet: I/O error 2003: cannot connect");
     }
 }

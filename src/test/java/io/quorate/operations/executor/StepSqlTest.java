@@ -17,7 +17,7 @@ class StepSqlTest {
     private static final InstanceKey SERVER = new InstanceKey("db1", 3306);
 
     private static List<String> dryRun(String version, Step step) {
-        return step.match(new StepSql(ServerVersion.parse(version, ""), source -> source));
+        return step.match(new StepSql(ServerVersion.parse(version, ""), List.of(), source -> source));
     }
 
     @ParameterizedTest

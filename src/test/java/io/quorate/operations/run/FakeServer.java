@@ -54,6 +54,7 @@ public final class FakeServer {
     private int looksWithoutReceiving;
     private Optional<BinlogCoordinates> place = Optional.empty();
     private boolean holdsApplying;
+    volatile boolean endsWaitsEarly;
     private volatile boolean waitsInRealTime;
     private int blockageChecks;
     private Optional<Blockage> blockage = Optional.empty();
@@ -137,6 +138,11 @@ public final class FakeServer {
     /** Waits that do not succeed take their whole limit, instead of ending at once. */
     public void waitInRealTime() {
         waitsInRealTime = true;
+    }
+
+    /** Its waits for GTIDs succeed whatever it has executed, as MariaDB's do once the sequence number is reached. */
+    public void endWaitsEarly() {
+        endsWaitsEarly = true;
     }
 
     boolean endWait(boolean isDone, Duration limit) {

@@ -228,7 +228,7 @@ public final class FakeServers implements ServerGateways {
         public boolean awaitExecuted(GtidSet set, Duration limit) throws ServerException {
             server.enter("awaitExecuted " + set.toLine());
             settle(server);
-            return server.endWait(server.executed().contains(set), limit);
+            return server.endWait(server.endsWaitsEarly || server.executed().contains(set), limit);
         }
 
         @Override
@@ -290,7 +290,7 @@ public final class FakeServers implements ServerGateways {
 
         @Override
         public TransactionHistory history() {
-            throw new UnsupportedOperationException();
+            return new FakeHistory();
         }
 
         @Override

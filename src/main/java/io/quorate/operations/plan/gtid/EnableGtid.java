@@ -1,5 +1,6 @@
 package io.quorate.operations.plan.gtid;
 
+import io.quorate.operations.plan.ServerAction;
 import io.quorate.model.Instance;
 import io.quorate.model.InstanceKey;
 import io.quorate.model.Member;
@@ -105,6 +106,10 @@ public record EnableGtid(InstanceKey key) implements Operation {
                 replica.instance().version().isMariaDb() ? Positioning.MARIADB_GTID : Positioning.ORACLE_GTID;
         List<Step> steps = new ArrayList<>();
         steps.add(replica.stop());
+        if (byGtid == Positioning.MARIADB_GTID) {
+            steps.add(new Step.Perform(
+                    key, new ServerAction.ContinueAtCoordinates(replica.channel().name(), replica.source())));
+        }
         steps.add(replica.follow(replica.source(), byGtid));
         steps.addAll(replica.restart());
         if (replica.channel().isReplicating()) {

@@ -30,8 +30,10 @@ record GtidMove(Replica replica, Instance source) {
                 .unless(m -> Objections.toOwnGroup(replica.instance(), source))
                 .unless(m -> Objections.toRing(situation, replica.key(), source.key()))
                 .unless(m -> Objections.toPair(situation, replica.instance(), source))
+                .unless(m -> Objections.toSharedIdentity(situation, replica.instance(), source))
                 .unless(m -> toPositioning(replica, source))
-                .unless(m -> Objections.toReach(replica, source));
+                .unless(m -> Objections.toReach(replica, source))
+.unless(m -> RelayLogLoss.refusal(situation.topology(), replica, source.key()));
     }
 
     /** Whether the replica goes by GTIDs that the source has too. */

@@ -1,5 +1,7 @@
 package io.quorate.operations.plan.move;
 
+import io.quorate.model.Member;
+import io.quorate.model.Topology;
 import io.quorate.model.Instance;
 import io.quorate.model.InstanceKey;
 import io.quorate.operations.plan.Cause;
@@ -61,6 +63,42 @@ final class Objections {
                                                         .map(Reason::text)
                                                         .toList()))
                         .because(reasons.stream().map(Reason::detail).toList()));
+    }
+
+    /**
+     * A replica discards the events of a server above it that has its {@code server_id}, and a source disconnects one of two
+     * replicas with the same identity. Unreachable servers do not count, because the replica may be their replacement.
+     */
+    static Optional<Refusal> toSharedIdentity(Situation situation, Instance replica, Instance source) {
+        Topology topology = situation.topology();
+        for (Member member : topology.members()) {
+            boolean isAbove = topology.isAncestor(member.key(), source.key());
+            boolean isSibling = member.observation().above().equals(Optional.of(source.key()));
+            if (member.key().equals(replica.key()) || !member.isLastCheckValid() || !(isAbove || isSibling)) {
+                continue;
+            }
+            Optional<String> shared = member.instance().flatMap(other -> sharedIdentity(replica, other));
+            if (shared.isPresent()) {
+                return Optional.of(new Refusal(
+                        RefusalCode.CANNOT_REPLICATE,
+                        replica.key() + " and " + member.key() + " both have " + shared.get(),
+                        "give " + replica.key() + " a new one: set server_id, or delete auto.cnf and restart for a new"
+                                + " server_uuid"));
+            }
+        }
+        return Optional.empty();
+    }
+
+    private static Optional<String> sharedIdentity(Instance replica, Instance other) {
+        if (replica.isBinlogServer() || other.isBinlogServer()) {
+            return Optional.empty();
+        }
+        if (replica.serverId() == other.serverId()) {
+            return Optional.of("server_id " + replica.serverId());
+        }
+        return Optional.of(replica.serverUuid())
+                .filter(uuid -> !uuid.isEmpty() && uuid.equals(other.serverUuid()))
+                .map(uuid -> "server_uuid " + uuid);
     }
 
     /** What the source threw away is missed only by a replica that has not executed it. */

@@ -53,10 +53,10 @@ record Rebuild(Rejoin asked) {
                 .findFirst();
     }
 
-    /** Whether it holds all that its source holds, or will in a moment, and nothing else. */
+    /** Whether it holds all that its source holds, or will in a moment, and nothing else. A clone copies all channels. */
     private static boolean isFaithful(Member replica) {
         return replica.instance()
-                .filter(instance -> !instance.gtid().hasErrant())
+                .filter(instance -> !instance.gtid().hasErrant() && instance.channels().size() == 1)
                 .flatMap(Instance::channel)
                 .filter(ReplicationChannel::isReplicating)
                 .filter(channel ->

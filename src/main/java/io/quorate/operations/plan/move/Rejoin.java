@@ -1,5 +1,6 @@
 package io.quorate.operations.plan.move;
 
+import io.quorate.operations.plan.MissingTransactions;
 import io.quorate.model.Amount;
 import io.quorate.model.Instance;
 import io.quorate.model.InstanceKey;
@@ -95,7 +96,8 @@ public record Rejoin(InstanceKey server, InstanceKey below, boolean isCloned) im
                 .then(returned -> situation.live(below).then(successor -> pair(returned, successor)))
                 .unless(p -> Objections.toRing(situation, server, below))
                 .unless(p -> Objections.toOwnGroup(p.returned(), p.successor()))
-                .unless(p -> Objections.toPair(situation, p.returned(), p.successor()));
+                .unless(p -> Objections.toPair(situation, p.returned(), p.successor()))
+                .unless(p -> Objections.toSharedIdentity(situation, p.returned(), p.successor()));
         return isCloned ? new Rebuild(this).plan(pair, situation) : asItIs(pair, situation);
     }
 
@@ -103,6 +105,7 @@ public record Rejoin(InstanceKey server, InstanceKey below, boolean isCloned) im
         return pair.unless(p -> ReusedGtids.objection(server, p.successor(), situation))
                 .unless(Rejoin::toOwnTransactions)
                 .unless(Rejoin::toUnappliedTransactions)
+                .unless(Rejoin::toGap)
                 .unless(Rejoin::toReach)
                 .unless(p -> toAccount(p, situation))
                 .plan(p -> ready(p, situation));
@@ -178,6 +181,17 @@ public record Rejoin(InstanceKey server, InstanceKey below, boolean isCloned) im
                         "save them with mysqlbinlog, then discard the relay logs with RESET REPLICA"));
     }
 
+    private static Optional<Refusal> toGap(Pair pair) {
+        Instance returned = pair.returned();
+        return pair.successor().gtid().executed().map(all -> MissingTransactions.skipped(returned, all))
+                .filter(gap -> !gap.isEmpty())
+                .map(gap -> new Refusal(
+                        RefusalCode.CANNOT_REPLICATE,
+                        returned.key() + " has skipped transactions of " + pair.successor().key()
+                                + ", and its GTID position is past them: " + gap.toLine(),
+                        "restore it from a backup, with a server_id that the cluster has never used"));
+    }
+
     private static Optional<Refusal> toReach(Pair pair) {
         return pair.returned()
                 .gtid()
@@ -188,7 +202,7 @@ public record Rejoin(InstanceKey server, InstanceKey below, boolean isCloned) im
                         pair.successor().key(),
                         pair.successor().gtid().purged()))
                 .map(reason ->
-                        new Refusal(RefusalCode.PURGED, reason, "rejoin it with --clone, which deletes all its data"));
+                        new Refusal(RefusalCode.PURGED, reason, pair.positioning() == Positioning.MARIADB_GTID ? "restore it from a newer backup" : "rejoin it with --clone, which deletes all its data"));
     }
 
     /** One that was a replica before still knows its own. */
@@ -255,6 +269,10 @@ public record Rejoin(InstanceKey server, InstanceKey below, boolean isCloned) im
         List<Step> back = List.of(new Step.StopReplication(server, channel, Step.Threads.BOTH));
         List<Stage> stages = new ArrayList<>();
         stages.add(Stage.of("Place " + server + " below " + below, new Strand(server, IfItFails.ABORT, steps, back)));
+        ServerAction compare = new ServerAction.CompareWithSource(channel, below, situation.policy().patience());
+        stages.add(Stage.of(
+                "Check that " + server + " receives all transactions",
+                Strand.of(server, IfItFails.ABORT, new Step.Perform(server, compare))));
         if (situation.turnedAway().contains(server)) {
             // Not a reason to stop it again, should it fail.
             stages.add(Stage.of(

@@ -74,7 +74,8 @@ public record Repoint(InstanceKey replica, Optional<InstanceKey> below) implemen
                 .then(r -> situation.known(source).map(instance -> new Pair(r, instance)))
                 .unless(p -> Objections.toRing(situation, p.replica().key(), source))
                 .unless(p -> Objections.toPair(situation, p.replica().instance(), p.source()))
-                .unless(Repoint::toPlace);
+                .unless(Repoint::toPlace)
+.unless(p -> RelayLogLoss.refusal(situation.topology(), p.replica(), source));
     }
 
     private static Optional<Refusal> toDetached(Replica replica, InstanceKey source) {

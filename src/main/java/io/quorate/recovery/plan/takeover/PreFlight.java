@@ -1,5 +1,7 @@
 package io.quorate.recovery.plan.takeover;
 
+import io.quorate.operations.plan.ReplicationCompatibility;
+import io.quorate.model.PersistedConflicts;
 import io.quorate.model.Amount;
 import io.quorate.model.BusyClient;
 import io.quorate.model.Downtime;
@@ -49,6 +51,7 @@ final class PreFlight {
         checkThePairTurned(choice.forbidding(target.key()));
         checkAccount();
         checkSemiSync();
+        checkRestarts();
         look.busy().forEach(this::checkClient);
     }
 
@@ -122,8 +125,8 @@ final class PreFlight {
         if (!target.isReadOnly()) {
             notes.add(target.key() + " is already writable");
         }
-        if (target.channels().size() > 1) {
-            notes.add(target.key() + " has " + target.channels().size()
+        if (Pair.channelCount(pair.target()) > 1) {
+            notes.add(target.key() + " has " + Pair.channelCount(pair.target())
                     + " channels; only the channel from the primary is removed");
         }
     }
@@ -150,10 +153,7 @@ final class PreFlight {
     private void checkThePairTurned(List<Objection> reported) {
         policy.recovery().compatibility().check(primary, target).stream()
                 .filter(why -> !isReported(why.detail().cause(), reported))
-                .forEach(why -> obstacle(
-                        RefusalCode.CANNOT_REPLICATE,
-                        primary.key() + " could not replicate from " + target.key() + ": " + why.text(),
-                        "choose another target"));
+                .forEach(this::checkFollowing);
         if (target.gtid().hasErrant()) {
             notes.add(target.key() + " has errant transactions that would replicate to all other servers: "
                     + target.gtid().errant().orElseThrow().toLine());
@@ -161,6 +161,28 @@ final class PreFlight {
         if (primary.isReadOnly()) {
             notes.add(primary.key() + " is already read-only; " + target.key() + " will become writable");
         }
+    }
+
+    /** A server that is left stopped applies nothing, so it can be upgraded or reconfigured afterwards. */
+    private void checkFollowing(ReplicationCompatibility.Reason why) {
+        Cause cause = why.detail().cause();
+        String reason = primary.key() + " could not replicate from " + target.key() + ": " + why.text();
+        String leaveStopped = "use graceful-master-takeover, which leaves " + primary.key() + " stopped";
+        if (cause != Cause.OLDER_VERSION && cause != Cause.BINLOG_FORMAT) {
+            obstacle(RefusalCode.CANNOT_REPLICATE, reason, "choose another target");
+        } else if (!request.startsOldPrimary()) {
+            notes.add(reason + "; it is left stopped: fix that before you start it");
+        } else if (cause == Cause.OLDER_VERSION) {
+            obstacle(RefusalCode.CANNOT_REPLICATE, reason, leaveStopped + ", or set LowerReplicaVersionAllowed");
+        } else {
+            obstacle(RefusalCode.CANNOT_REPLICATE, reason, "change its binlog_format, or " + leaveStopped);
+        }
+    }
+
+    /** The takeover changes only runtime settings, so a restart brings the persisted ones back. */
+    private void checkRestarts() {
+        notes.addAll(PersistedConflicts.asReplica(primary));
+        notes.addAll(PersistedConflicts.asPrimary(target, primary.semiSync().sourceEnabled()));
     }
 
     /** What keeps a replica from being promoted often keeps others from following it, too. */

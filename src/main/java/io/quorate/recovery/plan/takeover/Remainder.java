@@ -213,9 +213,11 @@ public final class Remainder {
         steps.add(Step.ChangeSource.byGtid(primary, channel, target, positioning.get()));
         steps.addAll(TakeoverSteps.demotingSemiSync(
                 live(primary).orElseThrow(), live(target).orElseThrow()));
-        steps.add(new Step.StartReplication(primary, channel, Step.Threads.BOTH));
-        steps.add(
-                new Step.AwaitReplicating(primary, channel, policy.operations().patience()));
+        // A takeover between incompatible servers is allowed only if it leaves the old primary stopped.
+        if (policy.recovery().compatibility().canReplicateFrom(live(primary).orElseThrow(), live(target).orElseThrow())) {
+            steps.add(new Step.StartReplication(primary, channel, Step.Threads.BOTH));
+            steps.add(new Step.AwaitReplicating(primary, channel, policy.operations().patience()));
+        }
         return Plan.of(Stage.of("Place " + primary + " below " + target, new Strand(primary, IfItFails.NOTE, steps)));
     }
 

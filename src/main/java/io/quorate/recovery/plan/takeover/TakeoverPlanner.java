@@ -92,7 +92,7 @@ public final class TakeoverPlanner {
         if (request.designated().isPresent()) {
             chosen = designated(request.designated().get(), primary, replicas);
         } else if (replicas.size() == 1) {
-            chosen = Checked.of(new Chosen(replicas.get(0), replicas.get(0) + " is the only replica"));
+            chosen = only(topology.replicasOf(primary).get(0));
         } else if (request.mayChoose()) {
             chosen = best(topology, primary);
         } else {
@@ -108,6 +108,15 @@ public final class TakeoverPlanner {
                         RefusalCode.UNREACHABLE,
                         m.key() + " is unreachable",
                         "check that server, or choose another target")));
+    }
+
+    private static Checked<Chosen> only(Member replica) {
+        return Pair.channelCount(replica) <= 1
+                ? Checked.of(new Chosen(replica.key(), replica.key() + " is the only replica"))
+                : Checked.refused(new Refusal(
+                        RefusalCode.NOBODY,
+                        "the only replica, " + replica.key() + ", also replicates from other sources",
+                        "name it as the target if it should become the primary"));
     }
 
     private static Checked<Chosen> designated(InstanceKey wanted, InstanceKey primary, List<InstanceKey> replicas) {

@@ -1,5 +1,6 @@
 package io.quorate.recovery.run.takeover;
 
+import io.quorate.operations.plan.MissingTransactions;
 import io.quorate.model.BinlogCoordinates;
 import io.quorate.model.InstanceKey;
 import io.quorate.model.gtid.GtidSet;
@@ -94,38 +95,58 @@ final class Window {
                     ledger.took(report);
                     return report.abortedAt()
                             .map(aborted -> rollBack(aborted.stateLeft(), deadline, report))
-                            .orElseGet(() -> look(all, deadline));
+                            .orElseGet(() -> verify(all, deadline));
                 })
                 .exceptionallyCompose(failure -> rollBack(sentence(failure), deadline, nothing()));
     }
 
-    /** A primary that is still written to, in spite of all, must not lose what its writers are told is there. */
-    private CompletionStage<Outcome> look(Optional<GtidSet> all, Deadline deadline) {
-        if (plan.closesForAll() || all.isEmpty()) {
+    /** The end of a wait is no proof: the target is opened only if a new reading shows that it lacks nothing. */
+    private CompletionStage<Outcome> verify(Optional<GtidSet> all, Deadline deadline) {
+        if (all.isEmpty()) {
             return open(all, deadline);
         }
         return CompletableFuture.supplyAsync(
                         () -> {
-                            LockSupport.parkNanos(LISTEN.toNanos());
                             try {
-                                return place.lines()
-                                        .to(plan.primary())
-                                        .readStatus()
-                                        .executed();
+                                Optional<String> missing = missingOnTarget(all.get());
+                                return missing.isPresent() ? missing : lateWrites(all.get());
                             } catch (ServerException e) {
                                 throw new IllegalStateException(e.getMessage(), e);
                             }
                         },
                         place.with().operationIo())
                 .orTimeout(ANSWER.toMillis(), TimeUnit.MILLISECONDS)
-                .thenCompose(now -> now.filter(set -> !all.get().contains(set))
-                        .map(set -> rollBack(
-                                plan.primary() + " is read-only, but an account exempt from read_only (READ ONLY ADMIN)"
-                                        + " has since written "
-                                        + set.subtract(all.get()).toLine(),
-                                deadline,
-                                nothing()))
+                .thenCompose(objection -> objection
+                        .map(reason -> rollBack(reason, deadline, nothing()))
                         .orElseGet(() -> open(all, deadline)));
+    }
+
+    /** A primary that is still written to, in spite of all, must not lose what its writers are told is there. */
+    private Optional<String> lateWrites(GtidSet all) throws ServerException {
+        if (plan.closesForAll()) {
+            return Optional.empty();
+        }
+        LockSupport.parkNanos(LISTEN.toNanos());
+        return place.lines()
+                .to(plan.primary())
+                .readStatus()
+                .executed()
+                .filter(now -> !all.contains(now))
+                .map(now -> plan.primary() + " is read-only, but an account exempt from read_only (READ ONLY ADMIN)"
+                        + " has since written " + now.subtract(all).toLine());
+    }
+
+    /** A target that is positioned by file may have been provisioned without GTIDs, so only its gaps count. */
+    private Optional<String> missingOnTarget(GtidSet all) throws ServerException {
+        Optional<GtidSet> has = place.lines().to(plan.target()).readStatus().executed();
+        if (has.isEmpty()) {
+            return Optional.of("the executed GTIDs of " + plan.target() + " are unknown").filter(unknown -> plan.isByGtid());
+        }
+        GtidSet missing = MissingTransactions.of(has.get(), all, plan.pair().link());
+        return Optional.of(plan.isByGtid() ? missing : MissingTransactions.passed(has.get(), missing))
+                .filter(set -> !set.isEmpty())
+                .map(set -> plan.target() + " lacks transactions of " + plan.primary() + ": " + set.toLine()
+                        + "; restore it from a new backup, or choose another target");
     }
 
     private static String sentence(Throwable failure) {

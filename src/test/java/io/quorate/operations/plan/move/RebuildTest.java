@@ -38,6 +38,8 @@ class RebuildTest {
                    db1:3306: start replication
                    db1:3306: verify replication (at most 10 s)
                    if that fails, db1:3306: stop replication
+                3. Check that db1:3306 receives all transactions
+                   db1:3306: compare its transactions with those of db2:3306 (at most 10 s)
                 """);
         assertThat(rebuild.describe()).contains("ALL DATA of db1:3306");
     }

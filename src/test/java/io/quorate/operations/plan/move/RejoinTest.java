@@ -37,6 +37,8 @@ class RejoinTest {
                    db1:3306: start replication
                    db1:3306: verify replication (at most 10 s)
                    if that fails, db1:3306: stop replication
+                2. Check that db1:3306 receives all transactions
+                   db1:3306: compare its transactions with those of db2:3306 (at most 10 s)
                 """);
         assertThat(ready(rejoin, RETURNED).prediction().risks()).isEmpty();
     }
@@ -62,6 +64,28 @@ class RejoinTest {
         assertThat(refusal.remedy())
                 .contains("quorate-client export-transactions db1:3306")
                 .contains("--clone");
+    }
+
+    @Test
+    void aServerWithTheIdentityOfAnotherReplicaIsRefused() {
+        String sameId = RETURNED.replace("+ db3", "+ db3 server-id=77").replace("db1 ", "db1 server-id=77 ");
+        assertThat(refusal(rejoin, sameId)).startsWith("cannot-replicate").contains("db3:3306", "server_id 77");
+        String uuid = "uuid=11111111-2222-3333-4444-555555555555 ";
+        assertThat(refusal(rejoin, RETURNED.replace("+ db3 ", "+ db3 " + uuid).replace("db1 ", "db1 " + uuid)))
+                .startsWith("cannot-replicate")
+                .contains("db3:3306", "server_uuid");
+        assertThat(ready(rejoin, sameId.replace("+ db3", "+ db4 gtid=1-905\n+ db3 timeout")).plan().isEmpty()).isFalse();
+    }
+
+    @Test
+    void aMariaDbServerWhosePositionIsPastAGapIsRefused() {
+        String returned = """
+                * mariadb
+                db2 primary gtid=0-1-900,0-2-950
+                + db3 gtid=0-1-900,0-2-950
+                db1 gtid=0-1-5,0-2-920 read-only
+                """;
+        assertThat(refusal(rejoin, returned)).startsWith("cannot-replicate").endsWith("0-1-900");
     }
 
     @Test

@@ -187,6 +187,17 @@ class TakeoverTest {
     }
 
     @Test
+    void aTargetWhoseWaitEndsWithoutTheTransactionsIsNotMadeWritable() {
+        handover.servers.server("db2").holdApplying();
+        handover.servers.server("db2").endWaitsEarly();
+        RecoveryRecord.Result result = result(handover.to("db2"));
+        assertThat(result.isSuccessful()).isFalse();
+        assertThat(result.errors().get(0)).contains(":901-905");
+        assertThat(handover.servers.server("db1").isWritable()).isTrue();
+        assertThat(handover.servers.server("db2").isWritable()).isFalse();
+    }
+
+    @Test
     void aTargetThatRefusesToOpenLeavesThePrimaryOpen() {
         handover.servers.server("db2").failOn("setReadOnly", ProbeFailure.Kind.SERVER_ERROR);
         assertThat(result(handover.to("db2")).isSuccessful()).isFalse();

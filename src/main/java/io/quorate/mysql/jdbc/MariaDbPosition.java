@@ -1,0 +1,140 @@
+package io.quorate.mysql.jdbc;
+
+import io.quorate.model.ReplicationChannel;
+import io.quorate.model.ThreadState;
+import io.quorate.model.gtid.MariaDbGtid;
+import io.quorate.model.gtid.MariaDbGtidSet;
+import io.quorate.mysql.ReplicationThreads;
+import io.quorate.mysql.dialect.Dialect;
+import io.quorate.mysql.sql.Row;
+import io.quorate.mysql.sql.Session;
+import java.sql.SQLException;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.function.Function;
+
+/**
+ * Writes MariaDB's {@code gtid_slave_pos}. An assignment replaces all domains, and a replica replays a missing domain from
+ * its beginning, so every new value starts from the present one.
+ */
+final class MariaDbPosition {
+
+    private final Session session;
+    private final Dialect dialect;
+    private final RelayLogDrain.StatusSource status;
+
+    MariaDbPosition(Session session, Dialect dialect, RelayLogDrain.StatusSource status) {
+        this.session = session;
+        this.dialect = dialect;
+        this.status = status;
+    }
+
+    /**
+     * @param replicated {@code gtid_slave_pos}
+     * @param logged {@code gtid_binlog_pos}
+     */
+    record Positions(MariaDbGtidSet replicated, MariaDbGtidSet logged, boolean hasBinaryLog) {
+
+        /** Unlike {@code gtid_current_pos}, this includes what the server wrote under an earlier {@code server_id}. */
+        MariaDbGtidSet merged() {
+            return overlay(replicated, logged, false);
+        }
+
+        /** Whether the server has replicated past the end of its binary log in some domain. */
+        boolean isLogBehind() {
+            return hasBinaryLog
+                    && replicated.heads().stream()
+                            .anyMatch(gtid -> logged.last(gtid.domain())
+                                    .filter(last -> last.sequence() >= gtid.sequence())
+                                    .isEmpty());
+        }
+    }
+
+    /** Takes each domain of {@code update}, and keeps the other domains of {@code base}. */
+    static MariaDbGtidSet overlay(MariaDbGtidSet base, MariaDbGtidSet update, boolean mayGoBack) {
+        Map<Long, MariaDbGtid> domains = new TreeMap<>();
+        base.position().heads().forEach(gtid -> domains.put(gtid.domain(), gtid));
+        for (MariaDbGtid gtid : update.position().heads()) {
+            domains.merge(gtid.domain(), gtid, (old, next) -> mayGoBack || next.sequence() >= old.sequence() ? next : old);
+        }
+        return MariaDbGtidSet.of(domains.values());
+    }
+
+    void mergeBinaryLog() throws SQLException {
+        change(Positions::merged);
+    }
+
+    /** With several channels, a source may know only an old position of a domain that another channel delivers. */
+    void continueAt(MariaDbGtidSet position) throws SQLException {
+        boolean isOnlySource = channels().size() <= 1;
+        change(now -> overlay(now.replicated(), position, isOnlySource));
+    }
+
+    /**
+     * {@code RESET MASTER} restarts the sequence numbers at 1, and replicas then skip or reject the server's writes. An
+     * assignment to {@code gtid_slave_pos} raises the next number of each domain above the assigned one.
+     */
+    void continueNumbering() throws SQLException {
+        if (read().isLogBehind()) {
+            // A replica must not count its errant transactions as replicated.
+            write(channels().isEmpty() ? Positions::merged : Positions::replicated);
+        }
+    }
+
+    private void change(Function<Positions, MariaDbGtidSet> value) throws SQLException {
+        Positions now = read();
+        if (!value.apply(now).equals(now.replicated())) {
+            write(value);
+        }
+    }
+
+    /** The server refuses the assignment while any channel runs, so running channels are paused. */
+    private void write(Function<Positions, MariaDbGtidSet> value) throws SQLException {
+        List<String> restart = new ArrayList<>();
+        try {
+            for (ReplicationChannel channel : channels()) {
+                Optional<ReplicationThreads> threads = running(channel);
+                if (threads.isPresent()) {
+                    restart.add(dialect.start(channel.name(), threads.get()));
+                    session.ask(dialect.stop(channel.name(), ReplicationThreads.BOTH));
+                }
+            }
+            session.ask(Statements.setReplicaPosition(value.apply(read()).toLine()));
+        } finally {
+            for (String statement : restart) {
+                session.ask(statement);
+            }
+        }
+    }
+
+    private List<ReplicationChannel> channels() throws SQLException {
+        return status.read(session).channels().stream()
+                .filter(channel -> channel.source().reattached().isValid())
+                .toList();
+    }
+
+    private static Optional<ReplicationThreads> running(ReplicationChannel channel) {
+        boolean io = channel.ioThread() != ThreadState.STOPPED;
+        if (channel.sqlThread() != ThreadState.STOPPED) {
+            return Optional.of(io ? ReplicationThreads.BOTH : ReplicationThreads.SQL);
+        }
+        return io ? Optional.of(ReplicationThreads.IO) : Optional.empty();
+    }
+
+    private Positions read() throws SQLException {
+        Row row = session.ask(Statements.READ_MARIADB_POSITIONS).stream()
+                .findFirst()
+                .orElseThrow(() -> new SQLException("The server did not report gtid_slave_pos"));
+        return new Positions(
+                parse(row.textOrEmpty("replicated")), parse(row.textOrEmpty("logged")), row.isYes("has_binary_log"));
+    }
+
+    /** A sequence number of 0, which operators use for "from the beginning", names no transaction. */
+    static MariaDbGtidSet parse(String text) throws SQLException {
+        return MariaDbGtidSet.tryParse(text.replaceAll("\\b\\d+-\\d+-0\\b", ""))
+                .orElseThrow(() -> new SQLException("The GTID position '" + text + "' cannot be parsed"));
+    }
+}

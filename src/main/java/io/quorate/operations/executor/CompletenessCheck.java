@@ -1,0 +1,97 @@
+package io.quorate.operations.executor;
+
+import io.quorate.model.gtid.MariaDbGtidSet;
+import io.quorate.model.BinlogCoordinates;
+import io.quorate.model.ReplicationChannel;
+import io.quorate.model.gtid.GtidSet;
+import io.quorate.mysql.ReplicationStatus;
+import io.quorate.mysql.sql.ServerException;
+import io.quorate.mysql.ServerGateway;
+import io.quorate.operations.plan.MissingTransactions;
+import io.quorate.operations.plan.ServerAction;
+import java.util.Optional;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Checks that a replica that was just attached receives all that its source holds. A backlog can take hours, so a replica
+ * that is still catching up at the time limit passes if it has made progress and shows no gap.
+ */
+final class CompletenessCheck {
+
+    private static final Logger LOG = LoggerFactory.getLogger(CompletenessCheck.class);
+
+    private final ServerGateway replica;
+    private final ServerGateway source;
+    private final Pause pause;
+
+    CompletenessCheck(ServerGateway replica, ServerGateway source, Pause pause) {
+        this.replica = replica;
+        this.source = source;
+        this.pause = pause;
+    }
+
+    /** Why the replica is not known to be complete; empty when the check has passed. */
+    Optional<String> run(ServerAction.CompareWithSource action) throws ServerException {
+        long end = System.nanoTime() + action.patience().toNanos();
+        Optional<GtidSet> wanted = source.readStatus().executed();
+        // Read second, so that every wanted transaction is before these coordinates.
+        Optional<BinlogCoordinates> logEnd = source.readLogEnd();
+        Optional<GtidSet> first = Optional.empty();
+        boolean wasAtLogEnd = false;
+        while (true) {
+            ReplicationStatus status = replica.readStatus();
+            Optional<ReplicationChannel> found = status.channel(action.channel());
+            if (wanted.isEmpty() || status.executed().isEmpty() || found.isEmpty()) {
+                return Optional.of("its GTIDs cannot be compared with those of " + source.key()
+                        + ": a GTID set or its replication channel is missing");
+            }
+            ReplicationChannel channel = found.get();
+            GtidSet has = status.executed().get();
+            GtidSet missing = MissingTransactions.of(has, wanted.get(), channel);
+            if (missing.isEmpty()) {
+                return hiddenGap(wanted.get());
+            }
+            // Coordinates and GTIDs are not read atomically, so the coordinates count from the next reading on.
+            GtidSet skipped = wasAtLogEnd ? missing : MissingTransactions.passed(has, missing);
+            if (!skipped.isEmpty()) {
+                return Optional.of(describe(skipped));
+            }
+            Optional<String> stopped = StepCalls.whyStopped(channel);
+            if (stopped.isPresent() || !channel.configuredDelay().isZero()) {
+                return stopped;
+            }
+            first = first.or(status::executed);
+            if (System.nanoTime() - end > 0) {
+                boolean hasProgressed = !first.get().equals(has);
+                return hiddenGap(wanted.get()).or(() -> atLimit(hasProgressed, missing, action));
+            }
+            BinlogCoordinates applied = channel.executedCoordinates();
+            wasAtLogEnd = !applied.isEmpty()
+                    && logEnd.filter(at -> applied.compareTo(at) >= 0).isPresent();
+            pause.take(StepCalls.BETWEEN_LOOKS);
+        }
+    }
+
+    /** Only a probe reads MariaDB's binary log state apart from its position. */
+    private Optional<String> hiddenGap(GtidSet wanted) throws ServerException {
+        return wanted instanceof MariaDbGtidSet
+                ? Optional.of(MissingTransactions.skipped(replica.probe(), wanted)).filter(gap -> !gap.isEmpty()).map(this::describe)
+                : Optional.empty();
+    }
+
+    private String describe(GtidSet skipped) {
+        return "it has skipped transactions of " + source.key() + ": " + skipped.toLine()
+                + "; check its server_id and IGNORE_SERVER_IDS, and restore it from a new backup";
+    }
+
+    private Optional<String> atLimit(boolean hasProgressed, GtidSet missing, ServerAction.CompareWithSource action) {
+        if (hasProgressed) {
+            LOG.info("{} is still catching up with {}; it lacks {}", replica.key(), source.key(), missing.toLine());
+            return Optional.empty();
+        }
+        return Optional.of("it has applied nothing for " + action.patience().toSeconds() + " s and lacks "
+                + missing.toLine() + "; replication keeps running: check its applier and the binary logs of "
+                + source.key());
+    }
+}

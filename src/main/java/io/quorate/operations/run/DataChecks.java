@@ -1,0 +1,111 @@
+package io.quorate.operations.run;
+
+import io.quorate.model.Instance;
+import io.quorate.model.InstanceKey;
+import io.quorate.model.Member;
+import io.quorate.model.Topology;
+import io.quorate.model.gtid.GtidSet;
+import io.quorate.mysql.sql.ServerException;
+import io.quorate.operations.executor.ServerConnections;
+import io.quorate.operations.plan.Plan;
+import io.quorate.operations.plan.Planned.Refusal;
+import io.quorate.operations.plan.RefusalCode;
+import io.quorate.operations.plan.ServerAction;
+import io.quorate.operations.plan.Step;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+
+/**
+ * Refuses a plan that would leave a server with incomplete data, where probes cannot tell. Changes nothing, so a dry run
+ * includes it. Blocks.
+ */
+final class DataChecks {
+
+    private static final int MOST_TABLES_NAMED = 20;
+
+    private final Topology topology;
+    private final ServerConnections connections;
+
+    DataChecks(Topology topology, ServerConnections connections) {
+        this.topology = topology;
+        this.connections = connections;
+    }
+
+    Optional<Refusal> refusal(Plan plan) {
+        List<Step> steps = plan.stages().stream()
+                .flatMap(stage -> stage.strands().stream())
+                .flatMap(strand -> strand.steps().stream())
+                .toList();
+        Map<InstanceKey, InstanceKey> donors = new HashMap<>();
+        for (Step step : steps) {
+            Optional<Refusal> refusal = Optional.empty();
+            if (step instanceof Step.Perform perform && perform.action() instanceof ServerAction.TakeCopy clone) {
+                donors.put(step.key(), clone.donor());
+                refusal = toEngines(clone.donor());
+            } else if (step instanceof Step.ChangeSource change && change.position().isEmpty()) {
+                refusal = toOwnEvents(change, donors.getOrDefault(step.key(), step.key()));
+            }
+            if (refusal.isPresent()) {
+                return refusal;
+            }
+        }
+        return Optional.empty();
+    }
+
+    /** @param holder the server whose data the replica has when it connects */
+    private Optional<Refusal> toOwnEvents(Step.ChangeSource change, InstanceKey holder) {
+        Optional<Instance> replica = instance(change.key());
+        Optional<Instance> source = instance(change.source());
+        Optional<GtidSet> has = instance(holder).flatMap(server -> server.gtid().executed());
+        if (replica.isEmpty() || source.isEmpty() || has.isEmpty()) {
+            return Optional.empty();
+        }
+        try {
+            return new OwnEventsCheck(topology, key -> connections.to(key).binaryLogs())
+                    .refusal(replica.get(), has.get(), source.get());
+        } catch (ServerException e) {
+            return Optional.of(new Refusal(
+                    RefusalCode.UNREACHABLE,
+                    "the binary logs of " + change.source() + " cannot be searched for transactions that "
+                            + change.key() + " would skip: " + e.getMessage(),
+                    "check that server and the REPLICATION SLAVE privilege of the topology account, then retry"));
+        }
+    }
+
+    private Optional<Refusal> toEngines(InstanceKey donor) {
+        Optional<List<String>> tables;
+        try {
+            tables = connections.to(donor).cloning().tablesLeftEmpty();
+        } catch (ServerException e) {
+            return Optional.of(new Refusal(
+                    RefusalCode.UNREACHABLE,
+                    "the storage engines on " + donor + " cannot be read: " + e.getMessage(),
+                    "check that server, then retry"));
+        }
+        if (tables.isEmpty()) {
+            return Optional.of(new Refusal(
+                    RefusalCode.WRONG_STATE,
+                    "a clone copies only InnoDB tables, and the topology account cannot list all tables on " + donor,
+                    "GRANT REFERENCES ON *.* to the topology account, which gives no access to rows"));
+        }
+        return tables.filter(found -> !found.isEmpty())
+                .map(found -> new Refusal(
+                        RefusalCode.CANNOT_REPLICATE,
+                        "a clone copies only InnoDB tables, and would leave these tables of " + donor + " empty: "
+                                + abbreviated(found),
+                        "convert them to InnoDB, or restore the server from a backup"));
+    }
+
+    private static String abbreviated(List<String> tables) {
+        int more = tables.size() - MOST_TABLES_NAMED;
+        return more <= 0
+                ? String.join(", ", tables)
+                : String.join(", ", tables.subList(0, MOST_TABLES_NAMED)) + " and " + more + " more";
+    }
+
+    private Optional<Instance> instance(InstanceKey key) {
+        return topology.member(key).flatMap(Member::instance);
+    }
+}

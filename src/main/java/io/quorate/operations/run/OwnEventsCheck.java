@@ -1,0 +1,152 @@
+package io.quorate.operations.run;
+
+import io.quorate.model.BinlogCoordinates;
+import io.quorate.model.Instance;
+import io.quorate.model.InstanceKey;
+import io.quorate.model.Member;
+import io.quorate.model.Topology;
+import io.quorate.model.gtid.GtidSet;
+import io.quorate.model.gtid.MariaDbGtidSet;
+import io.quorate.model.gtid.OracleGtidSet;
+import io.quorate.mysql.BinaryLogFile;
+import io.quorate.mysql.BinaryLogs;
+import io.quorate.mysql.BinlogEvent;
+import io.quorate.mysql.sql.ServerException;
+import io.quorate.operations.plan.MissingTransactions;
+import io.quorate.operations.plan.Planned.Refusal;
+import io.quorate.operations.plan.RefusalCode;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.OptionalLong;
+import java.util.Set;
+import java.util.UUID;
+import java.util.function.Function;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+
+/**
+ * Finds transactions that a replica lacks and would never apply: its I/O thread silently discards events that carry its own
+ * {@code server_id}. A former primary that was restored from a backup lacks such transactions. Blocks.
+ */
+final class OwnEventsCheck {
+
+    private static final Pattern GTID_EVENT = Pattern.compile("GTID_NEXT\\s*=\\s*'([^']+)'");
+    private static final int EVENTS_PER_READ = 2_000;
+    private static final Duration SEARCH_LIMIT = Duration.ofSeconds(10);
+
+    private final Topology topology;
+    private final Function<InstanceKey, BinaryLogs> logs;
+
+    OwnEventsCheck(Topology topology, Function<InstanceKey, BinaryLogs> logs) {
+        this.topology = topology;
+        this.logs = logs;
+    }
+
+    /** @param has what the replica will have executed when it connects */
+    Optional<Refusal> refusal(Instance replica, GtidSet has, Instance source) throws ServerException {
+        // A source below the replica can have only such events of it as the replica has sent.
+        if (source.gtid().executed().isEmpty() || topology.isAncestor(replica.key(), source.key())) {
+            return Optional.empty();
+        }
+        GtidSet missing = source.gtid().executed().get().subtract(has);
+        GtidSet own = missing instanceof MariaDbGtidSet mariaDb
+                ? ownOnMariaDb(replica, has, mariaDb)
+                : ownOnMySql(replica, source, (OracleGtidSet) missing);
+        return own.isEmpty()
+                ? Optional.empty()
+                : Optional.of(new Refusal(
+                        RefusalCode.CANNOT_REPLICATE,
+                        replica.key() + " lacks transactions of " + source.key() + " that carry its own server_id "
+                                + replica.serverId() + ", and would skip them: " + own.toLine(),
+                        "give " + replica.key() + " a server_id that the cluster has never used, with SET GLOBAL and in"
+                                + " its option file, then retry"));
+    }
+
+    /** A new {@code server_id} does not bring back what the replica has passed, and a move does not make that gap worse. */
+    private static GtidSet ownOnMariaDb(Instance replica, GtidSet has, MariaDbGtidSet missing) {
+        return MariaDbGtidSet.of(missing.heads().stream()
+                .filter(gtid -> gtid.server() == replica.serverId())
+                .filter(gtid -> MissingTransactions.passed(has, MariaDbGtidSet.of(List.of(gtid))).isEmpty())
+                .toList());
+    }
+
+    private GtidSet ownOnMySql(Instance replica, Instance source, OracleGtidSet missing) throws ServerException {
+        OracleGtidSet own = OracleGtidSet.empty();
+        long deadline = System.nanoTime() + SEARCH_LIMIT.toNanos();
+        for (UUID uuid : missing.sourceUuids()) {
+            OracleGtidSet ofWriter = missing.onlyUuids(Set.of(uuid));
+            OptionalLong serverId = serverIdOfOther(uuid, replica);
+            if (serverId.isEmpty() && isReachable(source)) {
+                serverId = search(logs.apply(source.key()), ofWriter, deadline);
+            }
+            if (serverId.equals(OptionalLong.of(replica.serverId()))) {
+                own = own.union(ofWriter);
+            }
+        }
+        return own;
+    }
+
+    private boolean isReachable(Instance source) {
+        return topology.member(source.key()).filter(Member::isLastCheckValid).isPresent();
+    }
+
+    /** The replica's own UUID tells nothing, because a restore may have changed either its UUID or its server_id. */
+    private OptionalLong serverIdOfOther(UUID uuid, Instance replica) {
+        return topology.members().stream()
+                .flatMap(member -> member.instance().stream())
+                .filter(other -> !other.key().equals(replica.key()))
+                .filter(other -> other.serverUuid().equalsIgnoreCase(uuid.toString()))
+                .mapToLong(Instance::serverId)
+                .findFirst();
+    }
+
+    /**
+     * The {@code server_id} in the first of these transactions, which have one UUID. If the time runs out, it is that of the
+     * last earlier transaction with this UUID, or empty.
+     */
+    private static OptionalLong search(BinaryLogs logs, OracleGtidSet wanted, long deadline) throws ServerException {
+        OptionalLong earlier = OptionalLong.empty();
+        Optional<BinlogCoordinates> next = firstFile(logs, wanted).map(file -> BinlogCoordinates.binary(file, 0));
+        while (next.isPresent() && System.nanoTime() - deadline < 0) {
+            List<BinlogEvent> events = logs.events(next.get(), "", EVENTS_PER_READ);
+            for (BinlogEvent event : events) {
+                OracleGtidSet gtid = gtidOf(event);
+                if (gtid.sourceUuids().equals(wanted.sourceUuids())) {
+                    earlier = OptionalLong.of(event.serverId());
+                    if (wanted.contains(gtid)) {
+                        return earlier;
+                    }
+                }
+            }
+            next = events.size() < EVENTS_PER_READ
+                    ? Optional.empty()
+                    : Optional.of(events.get(events.size() - 1).at());
+        }
+        return earlier;
+    }
+
+    /** The newest file that begins before all of these transactions. */
+    private static Optional<String> firstFile(BinaryLogs logs, OracleGtidSet wanted) throws ServerException {
+        List<BinaryLogFile> files = logs.list();
+        for (int i = files.size() - 1; i >= 0; i--) {
+            String file = files.get(i).name();
+            if (logs.previousGtids(file)
+                    .filter(before -> wanted.subtract(before).equals(wanted))
+                    .isPresent()) {
+                return Optional.of(file);
+            }
+        }
+        return Optional.empty();
+    }
+
+    private static OracleGtidSet gtidOf(BinlogEvent event) {
+        if (!event.type().startsWith("Gtid")) {
+            return OracleGtidSet.empty();
+        }
+        Matcher gtid = GTID_EVENT.matcher(event.text());
+        return gtid.find()
+                ? OracleGtidSet.tryParse(gtid.group(1)).orElse(OracleGtidSet.empty())
+                : OracleGtidSet.empty();
+    }
+}

@@ -1,0 +1,47 @@
+package io.quorate.app;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import io.quorate.sandbox.SandboxServer;
+import io.quorate.sandbox.ServerDistribution;
+import java.time.Duration;
+import java.util.Map;
+import org.junit.jupiter.api.Test;
+
+/** The clone plugin copies the rows of InnoDB tables only. */
+class CloneEnginesIT {
+
+    @Test
+    void aCloneThatWouldLeaveTablesEmptyIsRefused() {
+        try (FailoverFixture fixture =
+                FailoverFixture.start(ServerDistribution.MYSQL_8_4, builder -> builder.replicas(1), Map.of("ReplicationCredentialsQuery", "SELECT 'repl', 'repl'"))) {
+            SandboxServer primary = fixture.primary();
+            SandboxServer replica = fixture.server("replica1");
+            fixture.awaitRows(1);
+            fixture.load().stop();
+            primary.execute(
+                    "CREATE TABLE app.old (id INT) ENGINE = MyISAM",
+                    "CREATE TABLE app.sheet (id INT NOT NULL) ENGINE = CSV");
+            fixture.servers().awaitCaughtUp(Duration.ofSeconds(60));
+            replica.replication().stop();
+            String clone = "rejoin/127.0.0.1/" + replica.port() + "/127.0.0.1/" + primary.port() + "?clone=true";
+
+            assertRefused(fixture, clone + "&dryRun=true", "GRANT REFERENCES");
+
+            primary.execute("GRANT REFERENCES ON *.* TO quorate@'%'");
+            assertRefused(fixture, clone + "&dryRun=true", "app.old (MyISAM), app.sheet (CSV)");
+            assertRefused(fixture, clone, "app.old (MyISAM), app.sheet (CSV)");
+
+            primary.execute("ALTER TABLE app.old ENGINE = InnoDB", "DROP TABLE app.sheet");
+            assertThat(fixture.operator().command(clone + "&dryRun=true").toString())
+                    .contains("CLONE INSTANCE");
+        }
+    }
+
+    private static void assertRefused(FailoverFixture fixture, String call, String named) {
+        JsonNode answer = fixture.operator().read(call);
+        assertThat(answer.path("Code").asText()).as("%s", answer).isEqualTo("ERROR");
+        assertThat(answer.path("Message").asText()).contains(named);
+    }
+}

@@ -1,0 +1,27 @@
+package io.quorate.mysql.jdbc;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.sql.SQLException;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+class MariaDbPositionTest {
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', textBlock = """
+            0-1-9,1-1-4 | 0-2-12       | 0-2-12,1-1-4 | true
+            0-1-9       | ''           | 0-1-9        | true
+            ''          | 0-2-3,7-2-1  | 0-2-3,7-2-1  | false
+            0-1-9       | 0-2-3        | 0-1-9        | true
+            0-1-9       | 0-2-9        | 0-2-9        | false
+            0-1-0,1-1-4 | 0-2-10,1-1-4 | 0-2-10,1-1-4 | false
+            """)
+    void everyDomainKeepsItsLaterPosition(String replicated, String logged, String merged, boolean isLogBehind)
+            throws SQLException {
+        MariaDbPosition.Positions positions =
+                new MariaDbPosition.Positions(MariaDbPosition.parse(replicated), MariaDbPosition.parse(logged), true);
+        assertThat(positions.merged()).hasToString(merged);
+        assertThat(positions.isLogBehind()).isEqualTo(isLogBehind);
+    }
+}

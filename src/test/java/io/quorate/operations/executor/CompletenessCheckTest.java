@@ -1,0 +1,62 @@
+package io.quorate.operations.executor;
+
+import static io.quorate.model.Topologies.key;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.quorate.model.Topologies;
+import io.quorate.operations.plan.ServerAction;
+import io.quorate.operations.run.FakeServers;
+import io.quorate.mysql.sql.ServerException;
+import java.time.Duration;
+import java.util.Optional;
+import org.junit.jupiter.api.Test;
+
+class CompletenessCheckTest {
+
+    private static final Duration LONG = Duration.ofMinutes(5);
+
+    private static FakeServers held(String drawing) {
+        FakeServers servers = FakeServers.of(Topologies.parse(drawing));
+        servers.server("db2").holdApplying();
+        return servers;
+    }
+
+    private static Optional<String> check(FakeServers servers, Duration patience) throws ServerException {
+        return new CompletenessCheck(servers.forOperations(key("db2")), servers.forOperations(key("db1")), length -> {})
+                .run(new ServerAction.CompareWithSource("", key("db1"), patience));
+    }
+
+    @Test
+    void aReplicaThatCatchesUpPasses() throws ServerException {
+        assertThat(check(FakeServers.of(Topologies.parse("db1 primary gtid=1-40\n+ db2 gtid=1-5")), LONG))
+                .isEmpty();
+    }
+
+    @Test
+    void aGapAtTheEndOfTheSourcesLogFailsWithoutWaiting() throws ServerException {
+        FakeServers servers = held("""
+                db1 primary gtid=1-40 binlog=bin.000002:900
+                + db2 gtid=1-5 read=bin.000002:900 exec=bin.000002:900
+                """);
+        assertThat(check(servers, LONG)).get().asString().contains("skipped", ":6-40");
+    }
+
+    @Test
+    void onMariaDbEqualSequenceNumbersAreNoProof() throws ServerException {
+        FakeServers servers = held("""
+                * mariadb
+                db1 primary gtid=0-2-35,0-1-40 binlog=bin.000002:900
+                + db2 gtid=0-2-5,0-1-40 read=bin.000002:4 exec=bin.000002:4
+                """);
+        assertThat(check(servers, LONG)).get().asString().contains("skipped", "0-2-35");
+    }
+
+    @Test
+    void theEndOfTheWaitIsNoSuccessWithoutProgress() throws ServerException {
+        FakeServers servers = held("""
+                db1 primary gtid=1-40 binlog=bin.000002:900
+                + db2 gtid=1-5 read=bin.000002:4 exec=bin.000002:4
+                """);
+        assertThat(check(servers, Duration.ZERO)).get().asString().contains("applied nothing", ":6-40");
+    }
+}

@@ -1,0 +1,59 @@
+package io.quorate.operations.run;
+
+import static io.quorate.model.Topologies.key;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.quorate.model.Topologies;
+import io.quorate.model.Topology;
+import io.quorate.operations.executor.ServerConnections;
+import io.quorate.operations.plan.Operation;
+import io.quorate.operations.plan.OperationPolicy;
+import io.quorate.operations.plan.Planned;
+import io.quorate.operations.plan.Planned.Refusal;
+import io.quorate.operations.plan.RefusalCode;
+import io.quorate.operations.plan.Situation;
+import io.quorate.operations.plan.move.Relocate;
+import java.util.Optional;
+import org.junit.jupiter.api.Test;
+
+class DataChecksTest {
+
+    private static final Operation MOVE = new Relocate(key("db3"), key("db2"));
+
+    private static Optional<Refusal> refusal(String replica) {
+        Topology topology = Topologies.parse("""
+                * mariadb
+                db1 primary server-id=1 gtid=0-3-35,0-1-40,1-3-2
+                + db2 server-id=2 gtid=0-3-35,0-1-40,1-3-2
+                + db3 stopped\
+                """ + " " + replica);
+        Planned.Ready ready =
+                (Planned.Ready) MOVE.plan(new Situation(topology, OperationPolicy.DEFAULTS, Topologies.NOW));
+        try (ServerConnections connections = new ServerConnections(FakeServers.of(topology))) {
+            return new DataChecks(topology, connections).refusal(ready.plan());
+        }
+    }
+
+    @Test
+    void aReplicaIsNotMovedWhereItWouldSkipItsOwnEvents() {
+        assertThat(refusal("server-id=3 gtid=0-3-5,1-3-2")).hasValueSatisfying(refusal -> {
+            assertThat(refusal.code()).isEqualTo(RefusalCode.CANNOT_REPLICATE);
+            assertThat(refusal.reason()).endsWith(": 0-3-35");
+        });
+    }
+
+    @Test
+    void aDomainThatItLacksEntirelyCounts() {
+        assertThat(refusal("server-id=3 gtid=0-3-35")).map(Refusal::reason).get().asString().endsWith(": 1-3-2");
+    }
+
+    @Test
+    void aNewServerIdIsTheRemedy() {
+        assertThat(refusal("server-id=9 gtid=0-3-5")).isEmpty();
+    }
+
+    @Test
+    void aResetBinaryLogIsNoObstacleWhenThePositionIsPastItsOwnEvents() {
+        assertThat(refusal("server-id=3 gtid=0-1-38,1-3-2")).isEmpty();
+    }
+}

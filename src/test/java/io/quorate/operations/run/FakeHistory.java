@@ -1,0 +1,54 @@
+package io.quorate.operations.run;
+
+import io.quorate.model.BinlogCoordinates;
+import io.quorate.model.gtid.Gtid;
+import io.quorate.model.gtid.GtidSet;
+import io.quorate.model.gtid.MariaDbGtidSet;
+import io.quorate.mysql.FailingTransaction;
+import io.quorate.mysql.TransactionHistory;
+import java.util.Optional;
+
+/** The history of a fake server, whose binary log always agrees with its replication position. */
+final class FakeHistory implements TransactionHistory {
+
+    @Override
+    public void continueNumbering() {}
+
+    @Override
+    public void adoptOwnPosition() {}
+
+    @Override
+    public Optional<FailingTransaction> failing(String channel) {
+        throw new UnsupportedOperationException();
+    }
+
+    @Override
+    public void injectEmpty(Gtid gtid) {
+        throw new UnsupportedOperationException();
+    }
+
+    @Override
+    public void skipNext(String channel) {
+        throw new UnsupportedOperationException();
+    }
+
+    @Override
+    public void reset() {
+        throw new UnsupportedOperationException();
+    }
+
+    @Override
+    public void setPurged(GtidSet set) {
+        throw new UnsupportedOperationException();
+    }
+
+    @Override
+    public Optional<MariaDbGtidSet> positionAt(BinlogCoordinates coordinates) {
+        throw new UnsupportedOperationException();
+    }
+
+    @Override
+    public void continueAt(MariaDbGtidSet position) {
+        throw new UnsupportedOperationException();
+    }
+}

@@ -1,0 +1,62 @@
+package io.quorate.recovery.plan.takeover;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.quorate.model.Topologies;
+import io.quorate.model.Topology;
+import io.quorate.operations.plan.Planned.Refusal;
+import io.quorate.operations.plan.RefusalCode;
+import io.quorate.operations.plan.Step;
+import java.util.List;
+import java.util.Optional;
+import org.junit.jupiter.api.Test;
+
+class TakeoverPreflightTest {
+
+    private static final TakeoverRequest NAMED = new TakeoverRequest(Optional.of(Topologies.key("db2")), false, true);
+    private static final TakeoverRequest AUTOMATIC = new TakeoverRequest(Optional.empty(), true, true);
+
+    private final TakeoverPlanner planner = new TakeoverPlanner(TakeoverPolicy.DEFAULT);
+
+    private TakeoverPlan plan(TakeoverRequest request, String drawing) {
+        Topology topology = Topologies.parse(drawing);
+        Look look =
+                new Look(topology, List.of(), Optional.empty(), Optional.empty(), Look.Channel.PORTABLE, Topologies.NOW);
+        return (TakeoverPlan)
+                planner.plan(planner.choose(request, topology).value().orElseThrow(), request, look);
+    }
+
+    @Test
+    void persistedSettingsThatContradictTheNewRolesAreRisks() {
+        TakeoverPlan plan = plan(NAMED, """
+                db1 primary persisted=read_only:OFF
+                + db2 persisted=super_read_only:ON
+                """);
+        assertThat(plan.prediction().risks())
+                .anySatisfy(risk -> assertThat(risk).contains("db1:3306", "read_only"))
+                .anySatisfy(risk -> assertThat(risk).contains("db2:3306", "super_read_only"));
+    }
+
+    @Test
+    void aMultiSourceReplicaIsATargetOnlyWhenItIsNamed() {
+        String drawing = "db1 primary\n+ db2 also-from=db9";
+        assertThat(planner.choose(AUTOMATIC, Topologies.parse(drawing)).refusal())
+                .map(Refusal::code)
+                .contains(RefusalCode.NOBODY);
+        assertThat(plan(AUTOMATIC, drawing + " rule=prefer\n+ db3").target()).isEqualTo(Topologies.key("db3"));
+        assertThat(plan(NAMED, drawing).target()).isEqualTo(Topologies.key("db2"));
+    }
+
+    @Test
+    void anOlderPrimaryMayHandOverIfItIsNotStarted() {
+        TakeoverPlan plan = plan(new TakeoverRequest(NAMED.designated(), false, false), """
+                db1 primary version=5.7.22
+                + db2
+                + db3
+                """);
+        assertThat(plan.attaching(Optional.empty()).stages())
+                .flatMap(stage -> stage.strands().get(0).steps())
+                .hasAtLeastOneElementOfType(Step.ChangeSource.class)
+                .doesNotHaveAnyElementsOfTypes(Step.StartReplication.class);
+    }
+}
