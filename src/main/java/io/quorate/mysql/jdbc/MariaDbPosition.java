@@ -1,5 +1,6 @@
 package io.quorate.mysql.jdbc;
 
+import io.quorate.model.ClusterScope;
 import io.quorate.model.ReplicationChannel;
 import io.quorate.model.ThreadState;
 import io.quorate.model.gtid.MariaDbGtid;
@@ -111,9 +112,7 @@ final class MariaDbPosition {
     }
 
     private List<ReplicationChannel> channels() throws SQLException {
-        return status.read(session).channels().stream()
-                .filter(channel -> channel.source().reattached().isValid())
-                .toList();
+        return ClusterScope.withSource(status.read(session).channels());
     }
 
     private static Optional<ReplicationThreads> running(ReplicationChannel channel) {

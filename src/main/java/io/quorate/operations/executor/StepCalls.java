@@ -1,5 +1,6 @@
 package io.quorate.operations.executor;
 
+import io.quorate.model.ClusterScope;
 import java.util.List;
 import io.quorate.model.BinlogCoordinates;
 import io.quorate.model.ReplicationChannel;
@@ -125,16 +126,22 @@ final class StepCalls implements Step.Cases<StepCalls.Call> {
             if (wanted.isEmpty()) {
                 return Optional.of("its executed GTID set is unknown");
             }
+            boolean isMultiSource = Optional.ofNullable(readings.statuses().get(step.key()))
+                    .filter(status -> ClusterScope.withSource(status.channels()).size() > 1)
+                    .isPresent();
             long end = System.nanoTime() + step.limit().toNanos();
             while (true) {
                 Optional<GtidSet> has = lines.to(step.source()).readStatus().executed();
-                if (has.filter(all -> all.contains(wanted.get())).isPresent()) {
+                GtidSet needed = has.filter(all -> isMultiSource)
+                        .map(all -> ClusterScope.comparableWith(wanted.get(), all))
+                        .orElse(wanted.get());
+                if (has.filter(all -> all.contains(needed)).isPresent()) {
                     return Optional.empty();
                 }
                 if (System.nanoTime() - end > 0) {
                     return Optional.of(step.source() + " lacks "
-                            + has.map(wanted.get()::subtract)
-                                    .orElse(wanted.get())
+                            + has.map(needed::subtract)
+                                    .orElse(needed)
                                     .toLine());
                 }
                 pause.take(BETWEEN_LOOKS);

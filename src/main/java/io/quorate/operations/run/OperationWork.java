@@ -1,5 +1,6 @@
 package io.quorate.operations.run;
 
+import io.quorate.model.ClusterScope;
 import io.quorate.model.InstanceKey;
 import io.quorate.model.Maintenance;
 import io.quorate.model.Member;
@@ -123,9 +124,7 @@ final class OperationWork {
 
     /** The clusters of the servers that were named, as one. */
     private Topology known() {
-        return Compatibility.merged(operation.named().stream()
-                .flatMap(key -> with.view().clusterOf(key).stream())
-                .toList());
+        return Compatibility.merged(ClusterScope.clustersOf(operation.named(), with.view()::clusterOf));
     }
 
     private static Concern within(Topology known, Concern concern) {

@@ -1,5 +1,6 @@
 package io.quorate.operations.plan.move;
 
+import io.quorate.model.ClusterScope;
 import io.quorate.model.Instance;
 import io.quorate.model.InstanceKey;
 import io.quorate.model.Member;
@@ -56,7 +57,7 @@ record Rebuild(Rejoin asked) {
     /** Whether it holds all that its source holds, or will in a moment, and nothing else. A clone copies all channels. */
     private static boolean isFaithful(Member replica) {
         return replica.instance()
-                .filter(instance -> !instance.gtid().hasErrant() && instance.channels().size() == 1)
+                .filter(instance -> !instance.gtid().hasErrant() && !ClusterScope.isMultiSource(instance))
                 .flatMap(Instance::channel)
                 .filter(ReplicationChannel::isReplicating)
                 .filter(channel ->
@@ -82,6 +83,7 @@ record Rebuild(Rejoin asked) {
         return pair.unless(Rebuild::toFlavor)
                 .unless(this::toWriters)
                 .unless(p -> toReplicas(situation))
+                .unless(p -> toOtherClusters(p, situation))
                 .unless(this::toSuccessor)
                 .unless(p -> toDonors(p, situation))
                 .unless(p -> toAccount(p, situation))
@@ -115,6 +117,17 @@ record Rebuild(Rejoin asked) {
                         RefusalCode.WRONG_STATE,
                         replicas + " replicate from " + asked.server() + " and would lose their source",
                         "relocate them first"));
+    }
+
+    private Optional<Refusal> toOtherClusters(Pair pair, Situation situation) {
+        boolean hasOthers = ClusterScope.isMultiSource(pair.returned())
+                || situation.member(asked.server()).filter(member -> !member.observation().otherChannels().isEmpty()).isPresent();
+        return hasOthers
+                ? Optional.of(new Refusal(
+                        RefusalCode.WRONG_STATE,
+                        asked.server() + " replicates from several sources, and a clone would erase the data of the others",
+                        "remove its other channels first, or " + BY_OTHER_MEANS))
+                : Optional.empty();
     }
 
     /** The data of whoever is neither the primary nor follows it are not the ones to keep. */

@@ -24,14 +24,6 @@ public record Pair(Member primary, Member target, List<String> reasons) {
         return target.instance().orElseThrow();
     }
 
-    /** How many channels with a source the server has, including those into other clusters. */
-    static long channelCount(Member member) {
-        return member.instance().stream()
-                .flatMap(server -> server.channels().stream())
-                .filter(channel -> channel.source().reattached().isValid())
-                .count();
-    }
-
     /** The target's link to the primary. */
     public ReplicationChannel link() {
         return newPrimary().channel().orElseThrow();

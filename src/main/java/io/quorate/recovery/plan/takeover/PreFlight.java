@@ -1,5 +1,6 @@
 package io.quorate.recovery.plan.takeover;
 
+import io.quorate.model.ClusterScope;
 import io.quorate.operations.plan.ReplicationCompatibility;
 import io.quorate.model.PersistedConflicts;
 import io.quorate.model.Amount;
@@ -122,11 +123,17 @@ final class PreFlight {
                     "one of the two is a member of a replication group, which elects its own primary",
                     "use group_replication_set_as_primary");
         }
+        if (!pair.primary().observation().otherChannels().isEmpty()) {
+            obstacle(
+                    RefusalCode.WRONG_STATE,
+                    primary.key() + " also replicates from another cluster, so read_only does not stop its writes",
+                    "remove its other channels first");
+        }
         if (!target.isReadOnly()) {
             notes.add(target.key() + " is already writable");
         }
-        if (Pair.channelCount(pair.target()) > 1) {
-            notes.add(target.key() + " has " + Pair.channelCount(pair.target())
+        if (ClusterScope.isMultiSource(target)) {
+            notes.add(target.key() + " has " + target.channels().size()
                     + " channels; only the channel from the primary is removed");
         }
     }

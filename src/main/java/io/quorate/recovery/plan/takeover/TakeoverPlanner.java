@@ -1,5 +1,6 @@
 package io.quorate.recovery.plan.takeover;
 
+import io.quorate.model.ClusterScope;
 import io.quorate.model.Instance;
 import io.quorate.model.InstanceKey;
 import io.quorate.model.Member;
@@ -111,7 +112,7 @@ public final class TakeoverPlanner {
     }
 
     private static Checked<Chosen> only(Member replica) {
-        return Pair.channelCount(replica) <= 1
+        return replica.instance().filter(ClusterScope::isMultiSource).isEmpty()
                 ? Checked.of(new Chosen(replica.key(), replica.key() + " is the only replica"))
                 : Checked.refused(new Refusal(
                         RefusalCode.NOBODY,
