@@ -1,8 +1,8 @@
 package io.quorate.mysql;
 
-import java.util.List;
 import io.quorate.model.InstanceKey;
 import io.quorate.mysql.sql.ServerException;
+import java.util.List;
 import java.util.Optional;
 
 /**

@@ -1,9 +1,9 @@
 package io.quorate.mysql;
 
-import io.quorate.model.gtid.MariaDbGtidSet;
 import io.quorate.model.BinlogCoordinates;
 import io.quorate.model.gtid.Gtid;
 import io.quorate.model.gtid.GtidSet;
+import io.quorate.model.gtid.MariaDbGtidSet;
 import io.quorate.mysql.sql.ServerException;
 import java.util.Optional;
 

@@ -14,8 +14,10 @@ class CloneEnginesIT {
 
     @Test
     void aCloneThatWouldLeaveTablesEmptyIsRefused() {
-        try (FailoverFixture fixture =
-                FailoverFixture.start(ServerDistribution.MYSQL_8_4, builder -> builder.replicas(1), Map.of("ReplicationCredentialsQuery", "SELECT 'repl', 'repl'"))) {
+        try (FailoverFixture fixture = FailoverFixture.start(
+                ServerDistribution.MYSQL_8_4,
+                builder -> builder.replicas(1),
+                Map.of("ReplicationCredentialsQuery", "SELECT 'repl', 'repl'"))) {
             SandboxServer primary = fixture.primary();
             SandboxServer replica = fixture.server("replica1");
             fixture.awaitRows(1);

@@ -147,8 +147,9 @@ class GtidPositionsIT {
         SandboxTopology.awaitReplicating(replica, SOON);
         primary.execute("INSERT INTO app.t VALUES (2, 0)");
         FailoverFixture.waiting("the replica has the last row")
-                .until(() -> replica.queryOne("SELECT 1 FROM app.t WHERE id = 2").isPresent()
-                        || !replica.replication().isRunning());
+                .until(() ->
+                        replica.queryOne("SELECT 1 FROM app.t WHERE id = 2").isPresent()
+                                || !replica.replication().isRunning());
         assertThat(primary.queryOne(ROWS)).contains(rows);
         assertThat(replica.queryOne(ROWS)).as(replica.logTail()).contains(rows);
     }

@@ -201,7 +201,9 @@ class RejoinIT {
         try (FailoverFixture fixture =
                 FailoverFixture.start(ServerDistribution.MYSQL_9, builder -> builder.replicas(2))) {
             SandboxServer former = fixture.primary();
-            former.execute("GRANT BACKUP_ADMIN, REFERENCES ON *.* TO quorate@'%'", "GRANT INSERT ON mysql.plugin TO quorate@'%'");
+            former.execute(
+                    "GRANT BACKUP_ADMIN, REFERENCES ON *.* TO quorate@'%'",
+                    "GRANT INSERT ON mysql.plugin TO quorate@'%'");
             fixture.awaitRows(1);
             former.kill();
             RecoveryRecord recovery = fixture.awaitRecovery();

@@ -2,8 +2,8 @@ package io.quorate.app;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.quorate.sandbox.ReplicationLink;
 import com.fasterxml.jackson.databind.JsonNode;
+import io.quorate.sandbox.ReplicationLink;
 import io.quorate.sandbox.SandboxServer;
 import io.quorate.sandbox.ServerDistribution;
 import java.io.IOException;
@@ -58,7 +58,9 @@ class RestoredServerRejoinIT {
             Path backup = folder.resolve("backup");
             copy(a.dataFolder(), backup);
             a.start();
-            fixture.servers().replicas().forEach(replica -> replica.replication().reconnect());
+            fixture.servers()
+                    .replicas()
+                    .forEach(replica -> replica.replication().reconnect());
             insert(a, 30);
             fixture.servers().awaitCaughtUp(SOON);
             a.kill();

@@ -1,6 +1,5 @@
 package io.quorate.mysql.jdbc;
 
-import java.util.regex.Pattern;
 import io.quorate.model.InstanceKey;
 import io.quorate.mysql.Accounts;
 import io.quorate.mysql.Cloning;
@@ -12,6 +11,7 @@ import io.quorate.mysql.sql.Session;
 import java.sql.SQLException;
 import java.util.List;
 import java.util.Optional;
+import java.util.regex.Pattern;
 
 /** The clone plugin by statements. */
 final class JdbcCloning implements Cloning {

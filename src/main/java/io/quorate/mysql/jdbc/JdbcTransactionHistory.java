@@ -1,12 +1,11 @@
 package io.quorate.mysql.jdbc;
 
-import io.quorate.mysql.sql.SqlText;
-import io.quorate.model.gtid.MariaDbGtidSet;
 import io.quorate.model.BinlogCoordinates;
 import io.quorate.model.ReplicationChannel;
 import io.quorate.model.ReplicationError;
 import io.quorate.model.gtid.Gtid;
 import io.quorate.model.gtid.GtidSet;
+import io.quorate.model.gtid.MariaDbGtidSet;
 import io.quorate.model.gtid.OracleGtidSet;
 import io.quorate.mysql.FailingTransaction;
 import io.quorate.mysql.TransactionHistory;
@@ -16,6 +15,7 @@ import io.quorate.mysql.sql.Failures;
 import io.quorate.mysql.sql.Row;
 import io.quorate.mysql.sql.ServerException;
 import io.quorate.mysql.sql.Session;
+import io.quorate.mysql.sql.SqlText;
 import java.sql.SQLException;
 import java.util.List;
 import java.util.Optional;

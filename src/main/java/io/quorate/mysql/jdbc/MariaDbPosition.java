@@ -59,7 +59,8 @@ final class MariaDbPosition {
         Map<Long, MariaDbGtid> domains = new TreeMap<>();
         base.position().heads().forEach(gtid -> domains.put(gtid.domain(), gtid));
         for (MariaDbGtid gtid : update.position().heads()) {
-            domains.merge(gtid.domain(), gtid, (old, next) -> mayGoBack || next.sequence() >= old.sequence() ? next : old);
+            domains.merge(
+                    gtid.domain(), gtid, (old, next) -> mayGoBack || next.sequence() >= old.sequence() ? next : old);
         }
         return MariaDbGtidSet.of(domains.values());
     }

@@ -2,9 +2,9 @@ package io.quorate.operations.executor;
 
 import static io.quorate.operations.executor.StepCalls.statement;
 
+import io.quorate.model.BinlogCoordinates;
 import io.quorate.model.ReplicationChannel;
 import io.quorate.model.gtid.MariaDbGtidSet;
-import io.quorate.model.BinlogCoordinates;
 import io.quorate.mysql.BinaryLogFile;
 import io.quorate.mysql.BinaryLogs;
 import io.quorate.mysql.FailingTransaction;

@@ -1,12 +1,12 @@
 package io.quorate.operations.executor;
 
-import io.quorate.model.gtid.MariaDbGtidSet;
 import io.quorate.model.BinlogCoordinates;
 import io.quorate.model.ReplicationChannel;
 import io.quorate.model.gtid.GtidSet;
+import io.quorate.model.gtid.MariaDbGtidSet;
 import io.quorate.mysql.ReplicationStatus;
-import io.quorate.mysql.sql.ServerException;
 import io.quorate.mysql.ServerGateway;
+import io.quorate.mysql.sql.ServerException;
 import io.quorate.operations.plan.MissingTransactions;
 import io.quorate.operations.plan.ServerAction;
 import java.util.Optional;
@@ -76,7 +76,9 @@ final class CompletenessCheck {
     /** Only a probe reads MariaDB's binary log state apart from its position. */
     private Optional<String> hiddenGap(GtidSet wanted) throws ServerException {
         return wanted instanceof MariaDbGtidSet
-                ? Optional.of(MissingTransactions.skipped(replica.probe(), wanted)).filter(gap -> !gap.isEmpty()).map(this::describe)
+                ? Optional.of(MissingTransactions.skipped(replica.probe(), wanted))
+                        .filter(gap -> !gap.isEmpty())
+                        .map(this::describe)
                 : Optional.empty();
     }
 

@@ -51,7 +51,8 @@ public final class PlanPreview {
         for (Step step : strand.steps()) {
             List<String> sql = topology.member(step.key())
                     .flatMap(Member::instance)
-                    .map(server -> step.match(new StepSql(server.version(), server.channels(), source -> asTold(source, topology))))
+                    .map(server -> step.match(
+                            new StepSql(server.version(), server.channels(), source -> asTold(source, topology))))
                     .orElse(List.of());
             lines.add(new Preview.Line(stage, step.key(), step.describe(), sql));
         }

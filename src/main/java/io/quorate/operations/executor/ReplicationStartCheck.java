@@ -1,9 +1,9 @@
 package io.quorate.operations.executor;
 
-import io.quorate.model.ReplicationError;
 import io.quorate.model.BinlogCoordinates;
 import io.quorate.model.InstanceKey;
 import io.quorate.model.ReplicationChannel;
+import io.quorate.model.ReplicationError;
 import io.quorate.model.gtid.GtidSet;
 import io.quorate.mysql.ReplicationStatus;
 import io.quorate.mysql.ServerGateway;

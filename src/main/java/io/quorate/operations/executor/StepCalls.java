@@ -1,8 +1,7 @@
 package io.quorate.operations.executor;
 
-import io.quorate.model.ClusterScope;
-import java.util.List;
 import io.quorate.model.BinlogCoordinates;
+import io.quorate.model.ClusterScope;
 import io.quorate.model.ReplicationChannel;
 import io.quorate.model.gtid.GtidSet;
 import io.quorate.mysql.ChannelSettings;
@@ -19,6 +18,7 @@ import io.quorate.operations.plan.Step;
 import io.quorate.operations.pseudogtid.Correlation;
 import io.quorate.operations.pseudogtid.LogServer;
 import java.time.Duration;
+import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.Executor;
 import java.util.function.Supplier;
@@ -140,9 +140,7 @@ final class StepCalls implements Step.Cases<StepCalls.Call> {
                 }
                 if (System.nanoTime() - end > 0) {
                     return Optional.of(step.source() + " lacks "
-                            + has.map(needed::subtract)
-                                    .orElse(needed)
-                                    .toLine());
+                            + has.map(needed::subtract).orElse(needed).toLine());
                 }
                 pause.take(BETWEEN_LOOKS);
             }

@@ -1,11 +1,10 @@
 package io.quorate.operations.executor;
 
-import io.quorate.model.ReplicationChannel;
-import io.quorate.model.ServerVersion;
-import java.util.ArrayList;
 import io.quorate.model.BinlogCoordinates;
 import io.quorate.model.InstanceKey;
+import io.quorate.model.ReplicationChannel;
 import io.quorate.model.Secret;
+import io.quorate.model.ServerVersion;
 import io.quorate.mysql.ReplicationCredentials;
 import io.quorate.mysql.SourceChange;
 import io.quorate.mysql.jdbc.Statements;
@@ -13,6 +12,7 @@ import io.quorate.operations.plan.Correlate;
 import io.quorate.operations.plan.Position;
 import io.quorate.operations.plan.ReturnToSource;
 import io.quorate.operations.plan.Step;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.UnaryOperator;

@@ -1,8 +1,8 @@
 package io.quorate.operations.plan;
 
-import io.quorate.model.ReplicationGaps;
 import io.quorate.model.Instance;
 import io.quorate.model.ReplicationChannel;
+import io.quorate.model.ReplicationGaps;
 import io.quorate.model.gtid.GtidSet;
 import io.quorate.model.gtid.MariaDbGtidSet;
 
@@ -23,11 +23,17 @@ public final class MissingTransactions {
      * those show only in the state of its binary log.
      */
     public static GtidSet skipped(Instance replica, GtidSet source) {
-        if (!(replica.gtid().executed().orElse(null) instanceof MariaDbGtidSet has) || !(source instanceof MariaDbGtidSet)) {
+        if (!(replica.gtid().executed().orElse(null) instanceof MariaDbGtidSet has)
+                || !(source instanceof MariaDbGtidSet)) {
             return MariaDbGtidSet.empty();
         }
-        GtidSet missing = replica.channel().map(channel -> of(has, source, channel)).orElseGet(() -> source.subtract(has));
-        return passed(has, ReplicationGaps.ofOwnServerId(replica, source).map(gap -> missing.union(gap.missing())).orElse(missing));
+        GtidSet missing =
+                replica.channel().map(channel -> of(has, source, channel)).orElseGet(() -> source.subtract(has));
+        return passed(
+                has,
+                ReplicationGaps.ofOwnServerId(replica, source)
+                        .map(gap -> missing.union(gap.missing()))
+                        .orElse(missing));
     }
 
     /**

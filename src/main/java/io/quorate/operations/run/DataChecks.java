@@ -44,7 +44,8 @@ final class DataChecks {
             if (step instanceof Step.Perform perform && perform.action() instanceof ServerAction.TakeCopy clone) {
                 donors.put(step.key(), clone.donor());
                 refusal = toEngines(clone.donor());
-            } else if (step instanceof Step.ChangeSource change && change.position().isEmpty()) {
+            } else if (step instanceof Step.ChangeSource change
+                    && change.position().isEmpty()) {
                 refusal = toOwnEvents(change, donors.getOrDefault(step.key(), step.key()));
             }
             if (refusal.isPresent()) {

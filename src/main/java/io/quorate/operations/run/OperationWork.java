@@ -105,7 +105,11 @@ final class OperationWork {
     private CompletionStage<OperationReport> goOn() {
         Topology known = known();
         Scope scope = new Scope(known, within(known, operation.concern(known)));
-        return request.isDryRun() ? look(scope).thenCompose(fresh -> plan(fresh, scope.concern()).thenApply(planned -> preview(planned, fresh, scope.concern()))) : lock(scope);
+        return request.isDryRun()
+                ? look(scope)
+                        .thenCompose(fresh -> plan(fresh, scope.concern())
+                                .thenApply(planned -> preview(planned, fresh, scope.concern())))
+                : lock(scope);
     }
 
     private OperationReport broken(Throwable failure) {
@@ -172,7 +176,10 @@ final class OperationWork {
                 .fold(ready -> withinLocks(ready, concern), refusal -> refusal);
         return planned instanceof Planned.Ready ready
                 ? CompletableFuture.supplyAsync(
-                        () -> new DataChecks(fresh, lines).refusal(ready.plan()).<Planned>map(refusal -> refusal).orElse(ready),
+                        () -> new DataChecks(fresh, lines)
+                                .refusal(ready.plan())
+                                .<Planned>map(refusal -> refusal)
+                                .orElse(ready),
                         with.operationIo())
                 : CompletableFuture.completedFuture(planned);
     }
@@ -207,15 +214,14 @@ final class OperationWork {
     }
 
     private OperationReport preview(Planned planned, Topology fresh, Concern concern) {
-        return planned
-                .fold(
-                        ready -> {
-                            Previews.Shown shown = previews.show(
-                                    operation, OnOneServer.risking(ready, obstacles(fresh, concern)), fresh, concern);
-                            previews.keep(shown);
-                            return new OperationReport.Previewed(operation, shown.preview());
-                        },
-                        refusal -> new OperationReport.Refused(operation, refusal));
+        return planned.fold(
+                ready -> {
+                    Previews.Shown shown = previews.show(
+                            operation, OnOneServer.risking(ready, obstacles(fresh, concern)), fresh, concern);
+                    previews.keep(shown);
+                    return new OperationReport.Previewed(operation, shown.preview());
+                },
+                refusal -> new OperationReport.Refused(operation, refusal));
     }
 
     /** What is no obstacle to a dry run, and is one to the operation. */
@@ -230,7 +236,8 @@ final class OperationWork {
     }
 
     private CompletionStage<OperationReport> decide(Topology fresh, Concern concern) {
-        return plan(fresh, concern).thenCompose(planned -> planned.fold(ready -> agreed(ready, fresh, concern), this::refused));
+        return plan(fresh, concern)
+                .thenCompose(planned -> planned.fold(ready -> agreed(ready, fresh, concern), this::refused));
     }
 
     /** Who gave a plan's id wants exactly that plan. */

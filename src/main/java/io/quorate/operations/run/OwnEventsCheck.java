@@ -67,7 +67,8 @@ final class OwnEventsCheck {
     private static GtidSet ownOnMariaDb(Instance replica, GtidSet has, MariaDbGtidSet missing) {
         return MariaDbGtidSet.of(missing.heads().stream()
                 .filter(gtid -> gtid.server() == replica.serverId())
-                .filter(gtid -> MissingTransactions.passed(has, MariaDbGtidSet.of(List.of(gtid))).isEmpty())
+                .filter(gtid -> MissingTransactions.passed(has, MariaDbGtidSet.of(List.of(gtid)))
+                        .isEmpty())
                 .toList());
     }
 

@@ -4,9 +4,9 @@ import static io.quorate.model.Topologies.key;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.model.Topologies;
+import io.quorate.mysql.sql.ServerException;
 import io.quorate.operations.plan.ServerAction;
 import io.quorate.operations.run.FakeServers;
-import io.quorate.mysql.sql.ServerException;
 import java.time.Duration;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;

@@ -44,7 +44,11 @@ class DataChecksTest {
 
     @Test
     void aDomainThatItLacksEntirelyCounts() {
-        assertThat(refusal("server-id=3 gtid=0-3-35")).map(Refusal::reason).get().asString().endsWith(": 1-3-2");
+        assertThat(refusal("server-id=3 gtid=0-3-35"))
+                .map(Refusal::reason)
+                .get()
+                .asString()
+                .endsWith(": 1-3-2");
     }
 
     @Test

@@ -1,6 +1,5 @@
 package io.quorate.operations.plan.gtid;
 
-import io.quorate.operations.plan.ServerAction;
 import io.quorate.model.Instance;
 import io.quorate.model.InstanceKey;
 import io.quorate.model.Member;
@@ -15,6 +14,7 @@ import io.quorate.operations.plan.Planned;
 import io.quorate.operations.plan.Planned.Refusal;
 import io.quorate.operations.plan.RefusalCode;
 import io.quorate.operations.plan.Replica;
+import io.quorate.operations.plan.ServerAction;
 import io.quorate.operations.plan.Situation;
 import io.quorate.operations.plan.Step;
 import java.util.ArrayList;
@@ -108,7 +108,8 @@ public record EnableGtid(InstanceKey key) implements Operation {
         steps.add(replica.stop());
         if (byGtid == Positioning.MARIADB_GTID) {
             steps.add(new Step.Perform(
-                    key, new ServerAction.ContinueAtCoordinates(replica.channel().name(), replica.source())));
+                    key,
+                    new ServerAction.ContinueAtCoordinates(replica.channel().name(), replica.source())));
         }
         steps.add(replica.follow(replica.source(), byGtid));
         steps.addAll(replica.restart());

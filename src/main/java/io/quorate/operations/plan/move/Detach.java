@@ -51,6 +51,7 @@ public record Detach(InstanceKey replica) implements Operation {
                                                 + r.source().reattached())
                                 .because(Cause.ALREADY_DETACHED.of(replica)))
                         : Optional.empty())
+                .unless(r -> RelayLogLoss.refusal(situation.topology(), r, r.source()))
                 .plan(this::ready);
     }
 

@@ -33,7 +33,7 @@ record GtidMove(Replica replica, Instance source) {
                 .unless(m -> Objections.toSharedIdentity(situation, replica.instance(), source))
                 .unless(m -> toPositioning(replica, source))
                 .unless(m -> Objections.toReach(replica, source))
-.unless(m -> RelayLogLoss.refusal(situation.topology(), replica, source.key()));
+                .unless(m -> RelayLogLoss.refusal(situation.topology(), replica, source.key()));
     }
 
     /** Whether the replica goes by GTIDs that the source has too. */

@@ -1,9 +1,9 @@
 package io.quorate.operations.plan.move;
 
-import io.quorate.model.Member;
-import io.quorate.model.Topology;
 import io.quorate.model.Instance;
 import io.quorate.model.InstanceKey;
+import io.quorate.model.Member;
+import io.quorate.model.Topology;
 import io.quorate.operations.plan.Cause;
 import io.quorate.operations.plan.GtidReach;
 import io.quorate.operations.plan.Planned.Refusal;

@@ -121,11 +121,15 @@ record Rebuild(Rejoin asked) {
 
     private Optional<Refusal> toOtherClusters(Pair pair, Situation situation) {
         boolean hasOthers = ClusterScope.isMultiSource(pair.returned())
-                || situation.member(asked.server()).filter(member -> !member.observation().otherChannels().isEmpty()).isPresent();
+                || situation
+                        .member(asked.server())
+                        .filter(member -> !member.observation().otherChannels().isEmpty())
+                        .isPresent();
         return hasOthers
                 ? Optional.of(new Refusal(
                         RefusalCode.WRONG_STATE,
-                        asked.server() + " replicates from several sources, and a clone would erase the data of the others",
+                        asked.server()
+                                + " replicates from several sources, and a clone would erase the data of the others",
                         "remove its other channels first, or " + BY_OTHER_MEANS))
                 : Optional.empty();
     }

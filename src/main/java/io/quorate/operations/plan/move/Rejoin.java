@@ -1,6 +1,5 @@
 package io.quorate.operations.plan.move;
 
-import io.quorate.operations.plan.MissingTransactions;
 import io.quorate.model.Amount;
 import io.quorate.model.Instance;
 import io.quorate.model.InstanceKey;
@@ -15,6 +14,7 @@ import io.quorate.model.gtid.OwnTransactions;
 import io.quorate.operations.plan.Checked;
 import io.quorate.operations.plan.Concern;
 import io.quorate.operations.plan.GtidReach;
+import io.quorate.operations.plan.MissingTransactions;
 import io.quorate.operations.plan.Operation;
 import io.quorate.operations.plan.Plan;
 import io.quorate.operations.plan.Planned;
@@ -183,12 +183,15 @@ public record Rejoin(InstanceKey server, InstanceKey below, boolean isCloned) im
 
     private static Optional<Refusal> toGap(Pair pair) {
         Instance returned = pair.returned();
-        return pair.successor().gtid().executed().map(all -> MissingTransactions.skipped(returned, all))
+        return pair.successor()
+                .gtid()
+                .executed()
+                .map(all -> MissingTransactions.skipped(returned, all))
                 .filter(gap -> !gap.isEmpty())
                 .map(gap -> new Refusal(
                         RefusalCode.CANNOT_REPLICATE,
-                        returned.key() + " has skipped transactions of " + pair.successor().key()
-                                + ", and its GTID position is past them: " + gap.toLine(),
+                        returned.key() + " has skipped transactions of "
+                                + pair.successor().key() + ", and its GTID position is past them: " + gap.toLine(),
                         "restore it from a backup, with a server_id that the cluster has never used"));
     }
 
@@ -201,8 +204,12 @@ public record Rejoin(InstanceKey server, InstanceKey below, boolean isCloned) im
                         executed,
                         pair.successor().key(),
                         pair.successor().gtid().purged()))
-                .map(reason ->
-                        new Refusal(RefusalCode.PURGED, reason, pair.positioning() == Positioning.MARIADB_GTID ? "restore it from a newer backup" : "rejoin it with --clone, which deletes all its data"));
+                .map(reason -> new Refusal(
+                        RefusalCode.PURGED,
+                        reason,
+                        pair.positioning() == Positioning.MARIADB_GTID
+                                ? "restore it from a newer backup"
+                                : "rejoin it with --clone, which deletes all its data"));
     }
 
     /** One that was a replica before still knows its own. */
@@ -269,7 +276,8 @@ public record Rejoin(InstanceKey server, InstanceKey below, boolean isCloned) im
         List<Step> back = List.of(new Step.StopReplication(server, channel, Step.Threads.BOTH));
         List<Stage> stages = new ArrayList<>();
         stages.add(Stage.of("Place " + server + " below " + below, new Strand(server, IfItFails.ABORT, steps, back)));
-        ServerAction compare = new ServerAction.CompareWithSource(channel, below, situation.policy().patience());
+        ServerAction compare = new ServerAction.CompareWithSource(
+                channel, below, situation.policy().patience());
         stages.add(Stage.of(
                 "Check that " + server + " receives all transactions",
                 Strand.of(server, IfItFails.ABORT, new Step.Perform(server, compare))));

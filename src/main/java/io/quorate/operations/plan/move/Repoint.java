@@ -75,7 +75,7 @@ public record Repoint(InstanceKey replica, Optional<InstanceKey> below) implemen
                 .unless(p -> Objections.toRing(situation, p.replica().key(), source))
                 .unless(p -> Objections.toPair(situation, p.replica().instance(), p.source()))
                 .unless(Repoint::toPlace)
-.unless(p -> RelayLogLoss.refusal(situation.topology(), p.replica(), source));
+                .unless(p -> RelayLogLoss.refusal(situation.topology(), p.replica(), source));
     }
 
     private static Optional<Refusal> toDetached(Replica replica, InstanceKey source) {

@@ -1,18 +1,18 @@
 package io.quorate.recovery.plan.takeover;
 
-import io.quorate.model.ClusterScope;
-import io.quorate.operations.plan.ReplicationCompatibility;
-import io.quorate.model.PersistedConflicts;
 import io.quorate.model.Amount;
 import io.quorate.model.BusyClient;
+import io.quorate.model.ClusterScope;
 import io.quorate.model.Downtime;
 import io.quorate.model.Instance;
 import io.quorate.model.InstanceKey;
 import io.quorate.model.Member;
+import io.quorate.model.PersistedConflicts;
 import io.quorate.model.SemiSync;
 import io.quorate.operations.plan.Cause;
 import io.quorate.operations.plan.Planned.Refusal;
 import io.quorate.operations.plan.RefusalCode;
+import io.quorate.operations.plan.ReplicationCompatibility;
 import io.quorate.recovery.plan.Objection;
 import io.quorate.recovery.plan.Objection.Topic;
 import io.quorate.recovery.plan.PlannedChoice;

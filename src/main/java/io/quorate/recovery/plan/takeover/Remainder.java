@@ -214,9 +214,12 @@ public final class Remainder {
         steps.addAll(TakeoverSteps.demotingSemiSync(
                 live(primary).orElseThrow(), live(target).orElseThrow()));
         // A takeover between incompatible servers is allowed only if it leaves the old primary stopped.
-        if (policy.recovery().compatibility().canReplicateFrom(live(primary).orElseThrow(), live(target).orElseThrow())) {
+        if (policy.recovery()
+                .compatibility()
+                .canReplicateFrom(live(primary).orElseThrow(), live(target).orElseThrow())) {
             steps.add(new Step.StartReplication(primary, channel, Step.Threads.BOTH));
-            steps.add(new Step.AwaitReplicating(primary, channel, policy.operations().patience()));
+            steps.add(new Step.AwaitReplicating(
+                    primary, channel, policy.operations().patience()));
         }
         return Plan.of(Stage.of("Place " + primary + " below " + target, new Strand(primary, IfItFails.NOTE, steps)));
     }

@@ -1,6 +1,5 @@
 package io.quorate.recovery.run.takeover;
 
-import io.quorate.operations.plan.MissingTransactions;
 import io.quorate.model.BinlogCoordinates;
 import io.quorate.model.InstanceKey;
 import io.quorate.model.gtid.GtidSet;
@@ -10,6 +9,7 @@ import io.quorate.mysql.sql.ServerException;
 import io.quorate.operations.executor.PlanReport;
 import io.quorate.operations.executor.ServerStepsReport;
 import io.quorate.operations.executor.StepGuard;
+import io.quorate.operations.plan.MissingTransactions;
 import io.quorate.operations.plan.Step;
 import io.quorate.recovery.plan.takeover.TakeoverPlan;
 import io.quorate.recovery.run.RecoveryContext;
@@ -140,7 +140,8 @@ final class Window {
     private Optional<String> missingOnTarget(GtidSet all) throws ServerException {
         Optional<GtidSet> has = place.lines().to(plan.target()).readStatus().executed();
         if (has.isEmpty()) {
-            return Optional.of("the executed GTIDs of " + plan.target() + " are unknown").filter(unknown -> plan.isByGtid());
+            return Optional.of("the executed GTIDs of " + plan.target() + " are unknown")
+                    .filter(unknown -> plan.isByGtid());
         }
         GtidSet missing = MissingTransactions.of(has.get(), all, plan.pair().link());
         return Optional.of(plan.isByGtid() ? missing : MissingTransactions.passed(has.get(), missing))

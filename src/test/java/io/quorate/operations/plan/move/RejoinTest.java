@@ -74,7 +74,10 @@ class RejoinTest {
         assertThat(refusal(rejoin, RETURNED.replace("+ db3 ", "+ db3 " + uuid).replace("db1 ", "db1 " + uuid)))
                 .startsWith("cannot-replicate")
                 .contains("db3:3306", "server_uuid");
-        assertThat(ready(rejoin, sameId.replace("+ db3", "+ db4 gtid=1-905\n+ db3 timeout")).plan().isEmpty()).isFalse();
+        assertThat(ready(rejoin, sameId.replace("+ db3", "+ db4 gtid=1-905\n+ db3 timeout"))
+                        .plan()
+                        .isEmpty())
+                .isFalse();
     }
 
     @Test

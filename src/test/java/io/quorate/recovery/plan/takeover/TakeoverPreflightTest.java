@@ -20,8 +20,8 @@ class TakeoverPreflightTest {
 
     private TakeoverPlan plan(TakeoverRequest request, String drawing) {
         Topology topology = Topologies.parse(drawing);
-        Look look =
-                new Look(topology, List.of(), Optional.empty(), Optional.empty(), Look.Channel.PORTABLE, Topologies.NOW);
+        Look look = new Look(
+                topology, List.of(), Optional.empty(), Optional.empty(), Look.Channel.PORTABLE, Topologies.NOW);
         return (TakeoverPlan)
                 planner.plan(planner.choose(request, topology).value().orElseThrow(), request, look);
     }
