@@ -21,7 +21,9 @@ import java.util.stream.Collectors;
  * code 1, the seed, the round and the timeline at the first thing that is not as it must be.
  *
  * <p>Arguments: number of rounds (20), seed (printed), number of the first round (1), version ({@code MYSQL_8_0}),
- * then any of {@code semi-sync}, {@code rejoin} and {@code keep-going}; see {@link Extra}.
+ * then any of {@code semi-sync}, {@code rejoin} and {@code keep-going}; see {@link Extra}. An argument in
+ * capitals, such as {@code PRIMARY_KILLED+TLS+PURGED_LOGS}, forces a round's fault and circumstances; several are played in
+ * turn.
  */
 public final class SoakBench {
 
@@ -33,8 +35,13 @@ public final class SoakBench {
         int first = args.length > 2 ? Integer.parseInt(args[2]) : 1;
         ServerDistribution distribution =
                 args.length > 3 ? ServerDistribution.valueOf(args[3]) : ServerDistribution.MYSQL_8_0;
+        List<String> scripts = Arrays.stream(args)
+                .skip(4)
+                .filter(word -> word.equals(word.toUpperCase(Locale.ROOT)))
+                .toList();
         Set<Extra> extras = Arrays.stream(args)
                 .skip(4)
+                .filter(word -> !scripts.contains(word))
                 .map(word -> Extra.valueOf(word.replace('-', '_').toUpperCase(Locale.ROOT)))
                 .collect(Collectors.toSet());
         Report.begin("Soak: " + rounds + " random failures of " + distribution + (extras.isEmpty() ? "" : ", " + extras)
@@ -42,14 +49,14 @@ public final class SoakBench {
         Report.line("seed %d", seed);
         List<Round> all = new ArrayList<>();
         try (Sandbox sandbox = Sandbox.open(message -> {})) {
-            Programme programme = new Programme(distribution, extras, seed, first, rounds, Duration.ofDays(1));
+            Programme programme = new Programme(distribution, extras, seed, first, rounds, Duration.ofDays(1), scripts);
             Soak.play(
                     sandbox,
                     programme,
                     round -> {
                         all.add(round);
                         Report.line(
-                                "%4d  %-38s %s %6d ms without a row, %d rows lost, %d before fencing, %2d s %s",
+                                "%4d  %-38s %s %6d ms without a row, %d rows lost, %d before fencing, %2d s %s%n      %s",
                                 round.number(),
                                 round.fault(),
                                 round.isReplaced() ? "replaced" : "stays   ",
@@ -57,7 +64,8 @@ public final class SoakBench {
                                 round.lost(),
                                 round.beforeFencing(),
                                 round.length().toSeconds(),
-                                round.circumstances());
+                                round.circumstances(),
+                                String.join(", ", round.phases()));
                     },
                     failure -> Report.line("%s", failure));
             report(all);
@@ -89,6 +97,13 @@ public final class SoakBench {
                 all.stream().filter(Round::isReplaced).count(),
                 all.stream().mapToInt(Round::lost).sum(),
                 Machine.load());
+        Report.line(
+                "mean length of a round: %.1f s",
+                all.stream()
+                                .mapToLong(round -> round.length().toMillis())
+                                .average()
+                                .orElse(0)
+                        / 1000);
         Report.line(
                 "rows acknowledged by a replaced primary between waking and being fenced: %d",
                 all.stream().mapToInt(Round::beforeFencing).sum());

@@ -3,7 +3,6 @@ package io.quorate.story;
 import io.quorate.sandbox.SandboxServer;
 import java.sql.Connection;
 import java.sql.DriverManager;
-import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.sql.Statement;
 import java.time.Duration;
@@ -11,8 +10,8 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
-import java.util.SortedSet;
-import java.util.TreeSet;
+import java.util.SortedMap;
+import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.locks.LockSupport;
@@ -20,6 +19,9 @@ import java.util.concurrent.locks.LockSupport;
 /**
  * An application that never gives up: it has a client at each server that inserts numbered rows as long as that server
  * lets it, and remembers who acknowledged which row when. Its account has no privilege that passes by {@code read_only}.
+ *
+ * <p>With {@link #enableUpdates}, each row is also updated by two later transactions and then never again. A transaction
+ * that a replica skips or replays therefore leaves a difference that no later write hides.
  */
 final class Application implements AutoCloseable {
 
@@ -30,6 +32,8 @@ final class Application implements AutoCloseable {
     /** Class of SQL states; the driver does not always say that the connection is closed then. */
     private static final String CONNECTION_LOST = "08";
 
+    private static final long NO_ROW = 0;
+
     private static final Duration AFTER_FAILURE = Duration.ofMillis(50);
 
     private final Duration betweenRows;
@@ -37,6 +41,8 @@ final class Application implements AutoCloseable {
     private final List<Acknowledgement> acknowledged = new ArrayList<>();
     private final Map<SandboxServer, String> refusals = new ConcurrentHashMap<>();
     private volatile boolean isOver;
+    private volatile boolean updates;
+    private volatile boolean usesSeveralDomains;
 
     private Application(List<SandboxServer> servers, Duration betweenRows) {
         this.betweenRows = betweenRows;
@@ -54,9 +60,34 @@ final class Application implements AutoCloseable {
     static void prepare(SandboxServer primary) {
         primary.execute(
                 "CREATE DATABASE story",
-                "CREATE TABLE " + TABLE + " (id BIGINT PRIMARY KEY)",
+                "CREATE TABLE " + TABLE + " (id BIGINT PRIMARY KEY, revision INT NOT NULL)",
                 "CREATE USER '" + ACCOUNT + "'@'%' IDENTIFIED BY '" + ACCOUNT + "'",
-                "GRANT INSERT ON story.* TO '" + ACCOUNT + "'@'%'");
+                "GRANT SELECT, INSERT, UPDATE ON story.* TO '" + ACCOUNT + "'@'%'");
+        if (primary.distribution().isMariaDb()) {
+            // For SET gtid_domain_id.
+            primary.execute("GRANT BINLOG REPLAY ON *.* TO '" + ACCOUNT + "'@'%'");
+        }
+    }
+
+    /** MariaDB: updates a new row in a domain that has no other writes, then in domain 0. A replay reverts the row. */
+    static void updateInIdleDomain(SandboxServer primary, int round) {
+        String where = " WHERE id = " + -round;
+        Sql.execute(
+                primary,
+                "INSERT INTO " + TABLE + " VALUES (" + -round + ", 0)",
+                "SET SESSION gtid_domain_id = 2",
+                "UPDATE " + TABLE + " SET revision = 1" + where,
+                "SET SESSION gtid_domain_id = 0",
+                "UPDATE " + TABLE + " SET revision = 2" + where);
+    }
+
+    void enableUpdates() {
+        updates = true;
+    }
+
+    /** MariaDB: whether every second update is written in GTID domain 1. */
+    void setUsesSeveralDomains(boolean isSo) {
+        usesSeveralDomains = isSo;
     }
 
     /** @param betweenRows how long each client rests after a row; twice as long where it was refused */
@@ -72,8 +103,15 @@ final class Application implements AutoCloseable {
                             ACCOUNT,
                             ACCOUNT);
                     Statement statement = connection.createStatement()) {
-                while (!isOver) {
-                    LockSupport.parkNanos(betweenRows.toNanos() * (isWritten(statement, server) ? 1 : 2));
+                statement.execute(Sql.PLAIN_SESSION);
+                long previous = NO_ROW;
+                for (int turn = 0; !isOver; turn++) {
+                    long row = insert(statement, server);
+                    if (row != NO_ROW && updates) {
+                        update(statement, server, row, previous, usesSeveralDomains && turn % 2 == 0);
+                    }
+                    previous = row;
+                    LockSupport.parkNanos(betweenRows.toNanos() * (row == NO_ROW ? 2 : 1));
                 }
             } catch (SQLException notThere) {
                 refusals.put(server, "no connection");
@@ -85,13 +123,40 @@ final class Application implements AutoCloseable {
     /**
      * A row of which nobody knows is never tried again: its number is used up.
      *
+     * @return the new row, or {@link #NO_ROW} if the server refused it
      * @throws SQLException when the connection is lost
      */
-    private boolean isWritten(Statement statement, SandboxServer server) throws SQLException {
+    private long insert(Statement statement, SandboxServer server) throws SQLException {
         long row = numbers.incrementAndGet();
         long sentAt = System.nanoTime();
+        if (!execute(statement, server, "INSERT INTO " + TABLE + " VALUES (" + row + ", 0)")) {
+            return NO_ROW;
+        }
+        synchronized (acknowledged) {
+            acknowledged.add(new Acknowledgement(row, server, sentAt, System.nanoTime()));
+        }
+        return row;
+    }
+
+    private void update(Statement statement, SandboxServer server, long row, long previous, boolean isInOtherDomain)
+            throws SQLException {
+        if (isInOtherDomain) {
+            statement.execute("SET SESSION gtid_domain_id = 1");
+        }
+        execute(
+                statement,
+                server,
+                "UPDATE " + TABLE + " SET revision = revision + 1 WHERE id IN (" + previous + ", " + row + ")");
+        if (isInOtherDomain) {
+            statement.execute("SET SESSION gtid_domain_id = 0");
+        }
+    }
+
+    /** Whether the server accepted the statement. */
+    private boolean execute(Statement statement, SandboxServer server, String sql) throws SQLException {
         try {
-            statement.execute("INSERT INTO " + TABLE + " VALUES (" + row + ")");
+            statement.execute(sql);
+            return true;
         } catch (SQLException refused) {
             if (String.valueOf(refused.getSQLState()).startsWith(CONNECTION_LOST)) {
                 throw refused;
@@ -99,10 +164,6 @@ final class Application implements AutoCloseable {
             refusals.put(server, String.valueOf(refused.getMessage()));
             return false;
         }
-        synchronized (acknowledged) {
-            acknowledged.add(new Acknowledgement(row, server, sentAt, System.nanoTime()));
-        }
-        return true;
     }
 
     /** What the client at each server was told last instead of being served, for messages. */
@@ -139,22 +200,15 @@ final class Application implements AutoCloseable {
 
     /** Those of these rows that the server does not have. */
     static List<Acknowledgement> missing(List<Acknowledgement> rows, SandboxServer server) {
-        Set<Long> there = rows(server);
+        Set<Long> there = rows(server).keySet();
         return rows.stream().filter(row -> !there.contains(row.row())).toList();
     }
 
-    /** The contents of the table on this server. */
-    static SortedSet<Long> rows(SandboxServer server) {
-        SortedSet<Long> there = new TreeSet<>();
-        try (Connection connection = server.connect();
-                Statement statement = connection.createStatement();
-                ResultSet found = statement.executeQuery("SELECT id FROM " + TABLE)) {
-            while (found.next()) {
-                there.add(found.getLong(1));
-            }
-        } catch (SQLException e) {
-            throw new IllegalStateException(server + " does not tell its rows: " + e.getMessage(), e);
-        }
+    /** The contents of the table on this server: the revision of each row. */
+    static SortedMap<Long, Integer> rows(SandboxServer server) {
+        SortedMap<Long, Integer> there = new TreeMap<>();
+        Sql.query(server, "SELECT id, revision FROM " + TABLE, row -> Map.entry(row.getLong(1), row.getInt(2)))
+                .forEach(row -> there.put(row.getKey(), row.getValue()));
         return there;
     }
 

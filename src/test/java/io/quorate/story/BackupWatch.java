@@ -40,11 +40,11 @@ final class BackupWatch implements AutoCloseable {
             return;
         }
         List<SandboxServer> free = reachable.stream()
-                .filter(server -> server != locked && !setup.isFiltered(server))
+                .filter(server -> server != locked && setup.isPromotable(server))
                 .toList();
         try {
             // Read first: a transaction that arrives between the two reads must not look exclusive to it.
-            GtidSet held = RollCall.of(List.of(locked)).received().subtract(setup.errant());
+            GtidSet held = RollCall.of(List.of(locked)).received().subtract(setup.foreign());
             if (free.size() - 1 < acknowledgements
                     || !RollCall.of(free).received().contains(held)) {
                 hasEndedEarly = true;

@@ -31,7 +31,27 @@ enum Circumstance {
     DISTANT_PRIMARY(12),
     DISTANT_REPLICA(15),
     /** The port of a dead server accepts and closes connections, as a proxy does, instead of refusing them. */
-    PROXY(25);
+    PROXY(25),
+    /** A second takeover returns the role before the fault. */
+    TAKEOVER_AND_BACK(30),
+    /** The primary that the last takeover demoted is restored from an older copy, with its old {@code server_id}. */
+    RESTORED_FROM_OLDER_COPY(25),
+    /** The target of the first takeover has its data and position, but no binary log of them. */
+    RESET_BINARY_LOGS(25),
+    /** MariaDB: the application also writes in GTID domain 1, and domain 2 is idle. */
+    SEVERAL_DOMAINS(60),
+    /** Every server purges its binary logs before the takeovers and before the fault. */
+    PURGED_LOGS(25),
+    /** The primary that the last takeover demoted has persisted the settings of its role. */
+    PERSISTED_SETTINGS(35),
+    /** The nodes are suspended until all I/O threads have given up on the dead primary. */
+    EXHAUSTED_RETRIES(60),
+    /** One replica restarts from a snapshot, as after a power loss. */
+    REPLICA_LOST_ITS_TAIL(12),
+    /** One replica also replicates from the primary of another cluster. */
+    MULTI_SOURCE(30),
+    /** See {@link UnusualGlobals}. */
+    UNUSUAL_GLOBALS(25);
 
     private final int percent;
 
@@ -48,7 +68,7 @@ enum Circumstance {
     boolean fits(Set<Circumstance> drawn, Fault fault, ServerDistribution distribution) {
         boolean isLossless = drawn.contains(LOSSLESS_SEMI_SYNC);
         return switch (this) {
-            case BACKUP_LOCK -> !drawn.contains(READ_LOCK);
+            case BACKUP_LOCK -> !drawn.contains(READ_LOCK) && distribution != ServerDistribution.MYSQL_5_7;
             case LOSSLESS_SEMI_SYNC -> Lossless.isAvailable(distribution);
             case TWO_ACKNOWLEDGEMENTS -> isLossless && !distribution.isMariaDb() && !drawn.contains(FILTER);
             case SEMI_SYNC_WITH_TIMEOUT -> Lossless.isAvailable(distribution) && !isLossless;
@@ -57,6 +77,19 @@ enum Circumstance {
                         && !isLossless
                         && !drawn.contains(SEMI_SYNC_WITH_TIMEOUT)
                         && !drawn.contains(RESTARTED_PRIMARY);
+            // A round has at most one replica that must not be promoted.
+            case RESTORED_FROM_OLDER_COPY -> !drawn.contains(FILTER) && !drawn.contains(TWO_ACKNOWLEDGEMENTS);
+            case MULTI_SOURCE ->
+                !drawn.contains(FILTER)
+                        && !drawn.contains(TWO_ACKNOWLEDGEMENTS)
+                        && !drawn.contains(RESTORED_FROM_OLDER_COPY);
+            case SEVERAL_DOMAINS -> distribution.isMariaDb();
+            case PERSISTED_SETTINGS -> !distribution.isMariaDb() && distribution != ServerDistribution.MYSQL_5_7;
+            // MariaDB 11.4 takes the retry count only as a start-up option.
+            case EXHAUSTED_RETRIES ->
+                !distribution.isMariaDb()
+                        && Set.of(Fault.PRIMARY_KILLED, Fault.PRIMARY_CUT_OFF, Fault.PRIMARY_AND_REPLICA_KILLED)
+                                .contains(fault);
             default -> true;
         };
     }

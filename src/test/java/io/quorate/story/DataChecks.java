@@ -7,8 +7,8 @@ import io.quorate.sandbox.SandboxTopology;
 import io.quorate.story.Application.Acknowledgement;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.NavigableMap;
-import java.util.Set;
 import java.util.TreeMap;
 
 /** Checks of table contents and of what the application was told. */
@@ -18,22 +18,27 @@ final class DataChecks {
 
     private DataChecks() {}
 
-    /** Once they have caught up, the replicas have exactly the primary's rows. */
+    /** Once they have caught up, the replicas have exactly the primary's rows, with the same values. */
     static void requireEqualTables(Scene scene, SandboxServer primary, List<SandboxServer> replicas) {
         long last = scene.awaitWrite(primary).row();
-        Set<Long> expected = Application.rows(primary).headSet(last);
+        // Once a further row is written, the rows before the last one have had their updates.
+        scene.awaitWrite(primary);
+        Map<Long, Integer> expected = Application.rows(primary).headMap(last);
         for (SandboxServer replica : replicas) {
             SandboxTopology.awaitCaughtUp(replica, primary, Scene.PATIENCE.dividedBy(2));
-            Set<Long> found = Application.rows(replica).headSet(last);
+            Map<Long, Integer> found = Application.rows(replica).headMap(last);
             require(
                     found.equals(expected),
-                    "tables differ: only %s has rows %s, only %s has rows %s"
+                    "tables differ (row=revision): only %s has %s, only %s has %s"
                             .formatted(primary, difference(expected, found), replica, difference(found, expected)));
         }
     }
 
-    private static List<Long> difference(Set<Long> some, Set<Long> others) {
-        return some.stream().filter(row -> !others.contains(row)).limit(SHOWN).toList();
+    private static List<Map.Entry<Long, Integer>> difference(Map<Long, Integer> some, Map<Long, Integer> others) {
+        return some.entrySet().stream()
+                .filter(row -> !row.getValue().equals(others.get(row.getKey())))
+                .limit(SHOWN)
+                .toList();
     }
 
     /**

@@ -145,6 +145,19 @@ enum Fault {
             Scene.link(primary).mend();
             primary.start();
         }
+    },
+    PRIMARY_RESTARTS_WITHOUT_ITS_TAIL(Ending.SUCCESSOR) {
+        @Override
+        void strike(Scene scene, RandomGenerator random) {
+            LostTail.ofPrimary(scene, false);
+        }
+    },
+    /** It is back before a failover can begin. */
+    PRIMARY_LOSES_ITS_TAIL_UNNOTICED(Ending.SUCCESSOR) {
+        @Override
+        void strike(Scene scene, RandomGenerator random) {
+            LostTail.ofPrimary(scene, true);
+        }
     };
 
     /** What is to come of it. */

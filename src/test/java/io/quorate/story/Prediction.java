@@ -20,6 +20,12 @@ record Prediction(JsonNode summary) {
         return named.contains(server.key().toString());
     }
 
+    /** Whether a warning names both the server and the variable. */
+    boolean warnsOf(SandboxServer server, String variable) {
+        return summary.path("warnings").findValuesAsText("sentence").stream()
+                .anyMatch(warning -> warning.contains(server.key().toString()) && warning.contains(variable));
+    }
+
     /** Semi-sync never times out before a fault, so the promise that depends on this holds too. */
     boolean promisesNoLoss() {
         return Set.of("none", "semi_sync_fallback")

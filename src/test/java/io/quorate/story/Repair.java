@@ -36,11 +36,15 @@ final class Repair {
     /** Returns when the leader sees all other servers as replicas of the primary. */
     void restoreTopology() {
         scene.watchers().command("ack-all-recoveries?comment=repaired");
+        setup.removeSecondChannel();
         scene.probeAll();
         others().forEach(this::place);
         scene.servers().forEach(server -> scene.watchers().command("end-downtime/" + Watchers.path(server.key())));
         scene.settle(primary);
-        setup.filtered()
+        setup.replica(Circumstance.RESTORED_FROM_OLDER_COPY)
+                .ifPresent(server ->
+                        scene.watchers().command("register-candidate/" + Watchers.path(server.key()) + "/neutral"));
+        setup.replica(Circumstance.FILTER)
                 .ifPresent(server ->
                         scene.watchers().command("untag/" + Watchers.path(server.key()) + "?tag=incomplete-data"));
     }
@@ -67,10 +71,18 @@ final class Repair {
 
     private void place(SandboxServer server) {
         String servers = Watchers.path(server.key()) + "/" + Watchers.path(primary.key());
+        Transactions transactions = scene.transactions();
         if (setup.isFiltered(server)) {
             setup.setFilter(server, "");
             rebuild(server);
-        } else if (!Transactions.missingOn(primary, Transactions.of(server)).isEmpty()) {
+        } else if (!setup.isPromotable(server)) {
+            rebuild(server);
+        } else if (scene.hasLostItsTail(server)) {
+            Scene.require(
+                    !follows(server) && refusal("rejoin/" + servers).isPresent(),
+                    server + " was rejoined although it cannot receive the transactions that it lost");
+            rebuild(server);
+        } else if (!transactions.missingOn(primary, transactions.of(server)).isEmpty()) {
             Scene.require(
                     follows(server) || refusal("rejoin/" + servers).isPresent(),
                     server + " was rejoined below " + primary + " with errant transactions");
@@ -101,15 +113,10 @@ final class Repair {
     }
 
     private void rebuild(SandboxServer server) {
-        Copy.of(primary).onto(server, primary, setup.link());
+        Copy.of(primary, scene.transactions()).onto(server, primary, setup.link());
     }
 
     private Optional<String> refusal(String command) {
-        try {
-            scene.watchers().command(command);
-            return Optional.empty();
-        } catch (Watchers.Refused refused) {
-            return Optional.of(String.valueOf(refused.getMessage()));
-        }
+        return scene.watchers().refusal(command);
     }
 }

@@ -5,11 +5,16 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.EnumMap;
+import java.util.EnumSet;
 import java.util.List;
 import java.util.Map;
+import java.util.OptionalInt;
 import java.util.Random;
 import java.util.SplittableRandom;
+import java.util.function.BiPredicate;
 import java.util.random.RandomGenerator;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /**
  * The fault of one round and the circumstances in which it happens: a function of seed, round number and server version.
@@ -17,9 +22,15 @@ import java.util.random.RandomGenerator;
  * @param circumstances each with the index of the replica it applies to, if it applies to one replica
  * @param roundTrip the latency of a slow link
  * @param faultSeed for the choices that the fault makes
+ * @param takeoverTarget the index of the replica that the first takeover promotes; empty for a round without takeovers
  */
 record RoundPlan(
-        int number, Fault fault, Map<Circumstance, Integer> circumstances, Duration roundTrip, long faultSeed) {
+        int number,
+        Fault fault,
+        Map<Circumstance, Integer> circumstances,
+        Duration roundTrip,
+        long faultSeed,
+        OptionalInt takeoverTarget) {
 
     static final int REPLICAS = 4;
 
@@ -29,24 +40,74 @@ record RoundPlan(
     private static final List<Integer> ROUND_TRIP_MILLIS = List.of(20, 70, 150, 300);
 
     static RoundPlan plain(int number, Fault fault) {
-        return new RoundPlan(number, fault, Map.of(Circumstance.PROXY, 0), Duration.ZERO, number);
+        return new RoundPlan(number, fault, Map.of(Circumstance.PROXY, 0), Duration.ZERO, number, OptionalInt.empty());
     }
 
     /** @param isAlwaysLossless whether lossless semi-sync is set instead of drawn */
     static RoundPlan draw(long seed, int number, ServerDistribution distribution, boolean isAlwaysLossless) {
+        return draw(
+                seed,
+                number,
+                distribution,
+                fault(seed, number),
+                (circumstance, dice) -> dice < circumstance.percent()
+                        || (isAlwaysLossless && circumstance == Circumstance.LOSSLESS_SEMI_SYNC));
+    }
+
+    /**
+     * A round with exactly the given fault and circumstances. The servers concerned are drawn as for any other round.
+     *
+     * @param script a fault and any circumstances, joined by {@code +}
+     * @throws IllegalArgumentException if a name is unknown, or a circumstance does not fit the rest
+     */
+    static RoundPlan force(long seed, int number, ServerDistribution distribution, String script) {
+        List<String> names = List.of(script.split("\\+", -1));
+        List<Circumstance> wanted = names.stream()
+                .skip(1)
+                .map(name -> named(Circumstance.class, name))
+                .toList();
+        RoundPlan plan = draw(
+                seed,
+                number,
+                distribution,
+                named(Fault.class, names.get(0)),
+                (circumstance, dice) -> wanted.contains(circumstance));
+        List<Circumstance> unfit =
+                wanted.stream().filter(circumstance -> !plan.has(circumstance)).toList();
+        if (!unfit.isEmpty()) {
+            throw new IllegalArgumentException(
+                    unfit + " cannot be played on " + distribution + " in " + script + "; see docs/internals/soak.md");
+        }
+        return plan;
+    }
+
+    private static <E extends Enum<E>> E named(Class<E> type, String name) {
+        return EnumSet.allOf(type).stream()
+                .filter(constant -> constant.name().equals(name))
+                .findFirst()
+                .orElseThrow(() -> new IllegalArgumentException(
+                        "Unknown " + type.getSimpleName() + " '" + name + "'; use one of " + EnumSet.allOf(type)));
+    }
+
+    /** @param isWanted is given each circumstance with a random number below 100 */
+    private static RoundPlan draw(
+            long seed,
+            int number,
+            ServerDistribution distribution,
+            Fault fault,
+            BiPredicate<Circumstance, Integer> isWanted) {
         RandomGenerator random = new SplittableRandom(seed + number * PRIME);
-        Fault fault = fault(seed, number);
         Map<Circumstance, Integer> drawn = new EnumMap<>(Circumstance.class);
         for (Circumstance circumstance : Circumstance.values()) {
             int replica = random.nextInt(REPLICAS);
-            boolean isDrawn = random.nextInt(100) < circumstance.percent()
-                    || (isAlwaysLossless && circumstance == Circumstance.LOSSLESS_SEMI_SYNC);
+            boolean isDrawn = isWanted.test(circumstance, random.nextInt(100));
             if (isDrawn && circumstance.fits(drawn.keySet(), fault, distribution)) {
                 drawn.put(circumstance, replica);
             }
         }
         Duration roundTrip = Duration.ofMillis(ROUND_TRIP_MILLIS.get(random.nextInt(ROUND_TRIP_MILLIS.size())));
-        return new RoundPlan(number, fault, drawn, roundTrip, random.nextLong());
+        return new RoundPlan(
+                number, fault, drawn, roundTrip, random.nextLong(), OptionalInt.of(random.nextInt(REPLICAS)));
     }
 
     /** Each fault comes once before any of them comes again. */
@@ -59,6 +120,17 @@ record RoundPlan(
 
     boolean has(Circumstance circumstance) {
         return circumstances.containsKey(circumstance);
+    }
+
+    /** Whether a server restarts between the takeovers and the fault. */
+    boolean restartsServers() {
+        return Stream.of(
+                        Circumstance.RESTARTED_REPLICA,
+                        Circumstance.RESTARTED_PRIMARY,
+                        Circumstance.STALE_IO_ERRORS,
+                        Circumstance.REPLICA_LOST_ITS_TAIL,
+                        Circumstance.PERSISTED_SETTINGS)
+                .anyMatch(this::has);
     }
 
     /** How many replicas must acknowledge a commit; zero for asynchronous replication. */
@@ -78,6 +150,7 @@ record RoundPlan(
 
     String describeCircumstances() {
         boolean isSlow = has(Circumstance.DISTANT_PRIMARY) || has(Circumstance.DISTANT_REPLICA);
-        return circumstances.keySet() + (isSlow ? " " + roundTrip.toMillis() + " ms" : "");
+        return circumstances.keySet().stream().map(which -> "+" + which).collect(Collectors.joining())
+                + (isSlow ? " " + roundTrip.toMillis() + " ms" : "");
     }
 }

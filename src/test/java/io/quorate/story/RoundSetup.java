@@ -1,18 +1,22 @@
 package io.quorate.story;
 
+import static io.quorate.story.Scene.require;
+
 import io.quorate.model.gtid.GtidSet;
 import io.quorate.sandbox.Lossless;
 import io.quorate.sandbox.ReplicationLink;
 import io.quorate.sandbox.SandboxServer;
-import io.quorate.sandbox.SandboxTopology;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.sql.Statement;
 import java.time.Duration;
+import java.util.ArrayList;
+import java.util.EnumMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import java.util.function.Predicate;
 import java.util.stream.Collectors;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** Applies the circumstances of a round to healthy servers, and remembers which server has which. */
@@ -20,43 +24,123 @@ final class RoundSetup {
 
     private static final Duration SHORT_STALL = Duration.ofMillis(700);
 
+    /** Above the domains of the application and of the second source. */
+    private static final int FIRST_ERRANT_DOMAIN = 100;
+
     private final Scene scene;
     private final RoundPlan plan;
-    private final SandboxServer primary;
-    private final List<SandboxServer> replicas;
     private final boolean isMariaDb;
+    private final Map<Circumstance, SandboxServer> affected = new EnumMap<>(Circumstance.class);
     private GtidSet errant = GtidSet.parse("");
+    private Optional<Copy> olderCopy = Optional.empty();
+    private boolean hasSecondChannel;
     private @Nullable Connection backup;
 
     RoundSetup(Scene scene, RoundPlan plan) {
         this.scene = scene;
         this.plan = plan;
-        this.primary = scene.primary();
-        this.replicas = scene.replicas();
-        this.isMariaDb = primary.distribution().isMariaDb();
+        this.isMariaDb = scene.primary().distribution().isMariaDb();
+    }
+
+    // ---- the phases of a round
+
+    /**
+     * Applies the circumstances in which a takeover must succeed.
+     *
+     * @param target of the first takeover
+     */
+    void beforeTakeovers(SandboxServer target) {
+        scene.setBehindProxies(plan.has(Circumstance.PROXY));
+        useLink();
+        if (plan.has(Circumstance.SEVERAL_DOMAINS)) {
+            Application.updateInIdleDomain(scene.primary(), plan.number());
+        }
+        scene.application().setUsesSeveralDomains(plan.has(Circumstance.SEVERAL_DOMAINS));
+        if (plan.has(Circumstance.RESET_BINARY_LOGS)) {
+            affected.put(Circumstance.RESET_BINARY_LOGS, target);
+            BinaryLogs.reset(scene, target);
+        }
+        choose(Circumstance.MULTI_SOURCE, replica -> replica != target).ifPresent(replica -> {
+            scene.secondSource().attach(replica);
+            hasSecondChannel = true;
+        });
+        awaitReplicas();
+        if (plan.has(Circumstance.PURGED_LOGS)) {
+            BinaryLogs.purge(scene);
+        }
+        applyRuntimeSettings();
+    }
+
+    /** Prepares the primary that the last takeover before the fault demotes. */
+    void beforeDemotion() {
+        SandboxServer primary = scene.primary();
+        if (plan.has(Circumstance.RESTORED_FROM_OLDER_COPY)) {
+            affected.put(Circumstance.RESTORED_FROM_OLDER_COPY, primary);
+            olderCopy = Optional.of(Copy.of(primary, scene.transactions()));
+            scene.awaitWrite(primary);
+        }
+        if (plan.has(Circumstance.PERSISTED_SETTINGS)) {
+            affected.put(Circumstance.PERSISTED_SETTINGS, primary);
+            primary.execute("SET PERSIST read_only = OFF");
+            if (plan.has(Circumstance.LOSSLESS_SEMI_SYNC)) {
+                primary.execute("SET PERSIST rpl_semi_sync_source_enabled = ON");
+            }
+        }
     }
 
     /** Restarts come before the settings that they would undo, and locks after the statements that they would block. */
-    void apply() {
-        scene.setBehindProxies(plan.has(Circumstance.PROXY));
-        replica(Circumstance.RESTARTED_REPLICA).ifPresent(SandboxServer::restart);
-        for (SandboxServer replica : replicas) {
-            if (!replica.replication().uses(link())) {
-                replica.replication().replaceChannel(primary, link());
-            }
+    void beforeFault() {
+        replica(Circumstance.PERSISTED_SETTINGS).ifPresent(this::restartWithPersistedSettings);
+        choose(Circumstance.RESTARTED_REPLICA, any -> true).ifPresent(SandboxServer::restart);
+        choose(Circumstance.REPLICA_LOST_ITS_TAIL, any -> true)
+                .ifPresent(replica -> LostTail.ofReplica(scene, replica));
+        awaitReplicas();
+        if (plan.has(Circumstance.PURGED_LOGS) && olderCopy.isEmpty()) {
+            BinaryLogs.purge(scene);
         }
-        filtered().ifPresent(replica -> setFilter(replica, Application.TABLE));
-        replica(Circumstance.ERRANT_GTID).ifPresent(this::writeErrantTransaction);
+        replica(Circumstance.RESTORED_FROM_OLDER_COPY).ifPresent(this::restoreWithGap);
+        choose(Circumstance.FILTER, any -> true).ifPresent(replica -> setFilter(replica, Application.TABLE));
+        choose(Circumstance.ERRANT_GTID, any -> true).ifPresent(this::writeErrantTransaction);
         awaitReplicas();
         if (plan.has(Circumstance.RESTARTED_PRIMARY) || plan.has(Circumstance.STALE_IO_ERRORS)) {
             restartPrimary();
         }
-        if (plan.acknowledgements() > 0) {
-            enableSemiSync();
+        if (plan.has(Circumstance.EXHAUSTED_RETRIES)) {
+            scene.replicas().forEach(replica -> Retries.shorten(replica, link().channel()));
+            awaitReplicas();
         }
-        locked().ifPresent(this::beginBackup);
+        if (plan.restartsServers()) {
+            applyRuntimeSettings();
+        }
+        // BackupWatch reads only the first channel of the locked replica.
+        choose(Circumstance.READ_LOCK, replica -> !isMultiSource(replica))
+                .or(() -> choose(Circumstance.BACKUP_LOCK, replica -> !isMultiSource(replica)))
+                .ifPresent(this::beginBackup);
         disturbNetwork();
     }
+
+    /** Leaves the multi-source replica with one stopped channel, to be rebuilt. */
+    void removeSecondChannel() {
+        replica(Circumstance.MULTI_SOURCE)
+                .ifPresent(replica -> scene.secondSource().detach(replica));
+        hasSecondChannel = false;
+    }
+
+    /** Undoes what the repair left of the circumstances. Every server must be up and follow the primary. */
+    void undo() {
+        SandboxServer primary = scene.primary();
+        if (plan.has(Circumstance.UNUSUAL_GLOBALS)) {
+            scene.servers().forEach(UnusualGlobals::reset);
+        }
+        replica(Circumstance.RESET_BINARY_LOGS)
+                .ifPresent(server -> Copy.of(primary, scene.transactions()).onto(server, primary, link()));
+        if (plan.has(Circumstance.EXHAUSTED_RETRIES)) {
+            scene.replicas().forEach(replica -> replica.replication().replaceChannel(primary, link()));
+        }
+        awaitReplicas();
+    }
+
+    // ---- which server has what
 
     ReplicationLink link() {
         boolean usesTls = plan.has(Circumstance.TLS);
@@ -68,28 +152,87 @@ final class RoundSetup {
                 usesTls);
     }
 
+    /** The server that has this circumstance, once it is applied. */
     Optional<SandboxServer> replica(Circumstance circumstance) {
-        return Optional.ofNullable(plan.circumstances().get(circumstance)).map(replicas::get);
+        return Optional.ofNullable(affected.get(circumstance));
     }
 
-    Optional<SandboxServer> filtered() {
-        return replica(Circumstance.FILTER);
+    boolean has(SandboxServer server, Circumstance circumstance) {
+        return affected.get(circumstance) == server;
     }
 
     boolean isFiltered(SandboxServer server) {
-        return filtered().equals(Optional.of(server));
+        return has(server, Circumstance.FILTER);
+    }
+
+    boolean isMultiSource(SandboxServer server) {
+        return has(server, Circumstance.MULTI_SOURCE);
+    }
+
+    /** Whether the soak made this server lack rows. */
+    boolean isIncomplete(SandboxServer server) {
+        return isFiltered(server) || has(server, Circumstance.RESTORED_FROM_OLDER_COPY);
+    }
+
+    boolean isPromotable(SandboxServer server) {
+        return !isIncomplete(server) && !isMultiSource(server);
     }
 
     Optional<SandboxServer> locked() {
         return replica(Circumstance.READ_LOCK).or(() -> replica(Circumstance.BACKUP_LOCK));
     }
 
-    GtidSet errant() {
-        return errant;
+    /** Transactions that the soak put on one replica and that the primary never had. */
+    GtidSet foreign() {
+        return plan.has(Circumstance.MULTI_SOURCE)
+                ? errant.union(scene.secondSource().transactions())
+                : errant;
+    }
+
+    /** The replica follows this primary with the round's channel, and a second channel is untouched. */
+    void requireFollows(SandboxServer replica, SandboxServer primary) {
+        awaitFollows(replica, primary);
+        List<Channel> channels = Channel.all(replica);
+        require(
+                channels.stream().anyMatch(channel -> channel.uses(link())),
+                replica + " lost its channel name, account or TLS: " + channels);
+        if (hasSecondChannel && isMultiSource(replica)) {
+            scene.secondSource().requireFeeds(replica);
+        }
+    }
+
+    private void awaitFollows(SandboxServer replica, SandboxServer primary) {
+        if (!Scene.eventually(
+                () -> Channel.all(replica).stream().anyMatch(channel -> channel.replicatesFrom(primary)))) {
+            throw new AssertionError(replica + " does not replicate from " + primary + ": " + Channel.all(replica));
+        }
     }
 
     private void awaitReplicas() {
-        replicas.forEach(replica -> SandboxTopology.awaitReplicating(replica, Scene.PATIENCE));
+        scene.replicas().forEach(replica -> awaitFollows(replica, scene.primary()));
+    }
+
+    /** Picks the drawn replica for a circumstance of this round, or the next one that is suitable. */
+    private Optional<SandboxServer> choose(Circumstance circumstance, Predicate<SandboxServer> isSuitable) {
+        Optional.ofNullable(plan.circumstances().get(circumstance)).ifPresent(index -> {
+            List<SandboxServer> suitable = new ArrayList<>(scene.replicas());
+            suitable.removeIf(isSuitable.negate());
+            affected.put(circumstance, suitable.get(index % suitable.size()));
+        });
+        return replica(circumstance);
+    }
+
+    // ---- single circumstances
+
+    private void useLink() {
+        SandboxServer primary = scene.primary();
+        primary.execute("UPDATE " + Scene.CREDENTIALS + " SET account = '" + link().account() + "'");
+        scene.awaitCaughtUp(scene.replicas());
+        for (SandboxServer replica : scene.replicas()) {
+            if (Channel.all(replica).stream().noneMatch(channel -> channel.uses(link()))) {
+                replica.replication().replaceChannel(primary, link());
+            }
+        }
     }
 
     /** @param table to be ignored; empty to remove the filter */
@@ -113,28 +256,94 @@ final class RoundSetup {
 
     /** On MariaDB in a new domain: in the primary's domain, {@code gtid_strict_mode} would stop the applier. */
     private void writeErrantTransaction(SandboxServer replica) {
+        Transactions transactions = scene.transactions();
         if (isMariaDb) {
-            replica.execute("SET SESSION gtid_domain_id = " + plan.number(), "FLUSH PRIVILEGES");
+            Sql.execute(
+                    replica,
+                    "SET SESSION gtid_domain_id = " + (FIRST_ERRANT_DOMAIN + plan.number()),
+                    "FLUSH PRIVILEGES");
         } else {
-            replica.execute("FLUSH PRIVILEGES");
+            Sql.execute(replica, "FLUSH PRIVILEGES");
         }
-        errant = GtidSet.parse(Transactions.missingOn(primary, Transactions.of(replica)));
+        errant = GtidSet.parse(transactions.missingOn(scene.primary(), transactions.of(replica)));
         if (errant.isEmpty()) {
             throw new IllegalStateException(replica + " logged no errant transaction");
         }
     }
 
+    /**
+     * The former primary is restored without its own last transactions. It discards events with its own {@code server_id},
+     * so it can never receive them. An operator ignores the refusal of {@code rejoin}, attaches it and prefers it.
+     */
+    private void restoreWithGap(SandboxServer server) {
+        Watchers watchers = scene.watchers();
+        String path = Watchers.path(server.key());
+        server.replication().reset();
+        olderCopy.orElseThrow().restore(server);
+        scene.probeAll();
+        require(
+                watchers.refusal("rejoin/" + path + "/"
+                                + Watchers.path(scene.primary().key()))
+                        .isPresent(),
+                server + " was rejoined although it cannot receive the transactions that it lacks");
+        server.replication().replaceChannel(scene.primary(), link());
+        watchers.command("register-candidate/" + path + "/prefer");
+        scene.awaitWrite(scene.primary());
+        Scene.await("the gap of " + server + " is diagnosed", () -> {
+            scene.probeAll();
+            return watchers.isDiagnosed(server.key());
+        });
+    }
+
+    /**
+     * The operator removes the persisted {@code read_only} once {@code readiness} names it. The persisted source side of
+     * semi-sync stays, and blocks the applier after the restart until the nodes repair that.
+     */
+    private void restartWithPersistedSettings(SandboxServer replica) {
+        Scene.await("readiness warns of the persisted read_only of " + replica, () -> {
+            scene.probeAll();
+            return scene.watchers()
+                    .readiness(scene.primary().key())
+                    .filter(answer -> answer.warnsOf(replica, "read_only"))
+                    .isPresent();
+        });
+        replica.execute("RESET PERSIST read_only");
+        if (plan.has(Circumstance.LOSSLESS_SEMI_SYNC)) {
+            replica.restart();
+            Scene.await("the source side of semi-sync is disabled on " + replica, () -> {
+                scene.probeAll();
+                return !Lossless.isAwaited(replica);
+            });
+            scene.awaitCaughtUp(List.of(replica));
+        }
+        replica.execute("RESET PERSIST");
+    }
+
     private void restartPrimary() {
+        SandboxServer primary = scene.primary();
         String path = Watchers.path(primary.key());
         scene.watchers().command("begin-downtime/" + path + "/soak/restart/10m");
         primary.restart();
         primary.execute("SET GLOBAL read_only = OFF");
         if (!plan.has(Circumstance.STALE_IO_ERRORS)) {
-            replicas.forEach(replica -> replica.replication().reconnect());
+            scene.replicas().forEach(replica -> replica.replication().reconnect());
             awaitReplicas();
+        }
+        if (plan.acknowledgements() > 0) {
+            enableSemiSync();
         }
         scene.probeAll();
         scene.watchers().command("end-downtime/" + path);
+    }
+
+    /** The settings that a restart undoes. */
+    private void applyRuntimeSettings() {
+        if (plan.acknowledgements() > 0) {
+            enableSemiSync();
+        }
+        if (plan.has(Circumstance.UNUSUAL_GLOBALS)) {
+            scene.servers().forEach(UnusualGlobals::set);
+        }
     }
 
     private void enableSemiSync() {
@@ -144,11 +353,12 @@ final class RoundSetup {
                 : "SET GLOBAL rpl_semi_sync_source_timeout = " + timeoutMillis
                         + ", GLOBAL rpl_semi_sync_source_wait_for_replica_count = " + plan.acknowledgements();
         scene.servers().forEach(server -> server.execute(settings));
-        Lossless.await(primary, true);
+        Lossless.await(scene.primary(), true);
     }
 
     private void disturbNetwork() {
-        replica(Circumstance.DISTANT_REPLICA)
+        SandboxServer primary = scene.primary();
+        choose(Circumstance.DISTANT_REPLICA, any -> true)
                 .ifPresent(replica -> Scene.link(replica).setRoundTrip(plan.roundTrip()));
         if (plan.has(Circumstance.DISTANT_PRIMARY)) {
             Scene.link(primary).setRoundTrip(plan.roundTrip());
@@ -164,6 +374,7 @@ final class RoundSetup {
         try {
             backup = replica.connect();
             try (Statement statement = backup.createStatement()) {
+                statement.execute(Sql.PLAIN_SESSION);
                 if (plan.has(Circumstance.READ_LOCK)) {
                     statement.execute("FLUSH TABLES WITH READ LOCK");
                 } else if (isMariaDb) {
@@ -192,15 +403,10 @@ final class RoundSetup {
 
     @Override
     public String toString() {
-        return "primary " + primary.key()
-                + Stream.of(
-                                Circumstance.FILTER,
-                                Circumstance.READ_LOCK,
-                                Circumstance.BACKUP_LOCK,
-                                Circumstance.ERRANT_GTID,
-                                Circumstance.RESTARTED_REPLICA,
-                                Circumstance.DISTANT_REPLICA)
-                        .flatMap(which -> replica(which).map(replica -> ", " + which + " " + replica.key()).stream())
+        return "primary " + scene.primary().key()
+                + affected.entrySet().stream()
+                        .map(entry ->
+                                ", " + entry.getKey() + " " + entry.getValue().key())
                         .collect(Collectors.joining());
     }
 }

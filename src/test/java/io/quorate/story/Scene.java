@@ -20,6 +20,7 @@ import java.util.concurrent.locks.LockSupport;
 import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
 
 /**
  * A primary with its replicas, all behind links, an application that writes, and a group that watches. Servers are
@@ -33,27 +34,38 @@ final class Scene implements AutoCloseable {
     /** A replication account that requires TLS. */
     static final String TLS_ACCOUNT = "repl_tls";
 
-    private static final Duration POLL = Duration.ofMillis(150);
+    /** Names the replication account of the round, for {@code ReplicationCredentialsQuery}. */
+    static final String CREDENTIALS = "story.replication";
+
+    private static final Duration POLL = Duration.ofMillis(100);
     private static final GtidSet NOTHING = GtidSet.parse("");
 
+    private final Sandbox sandbox;
     private final SandboxTopology servers;
     private final Application application;
     private final Watchers watchers;
     private final Set<SandboxServer> struck = new LinkedHashSet<>();
     private final Set<SandboxServer> gone = ConcurrentHashMap.newKeySet();
-    private SandboxServer primary;
+    private final Set<SandboxServer> withoutTail = new LinkedHashSet<>();
+    private final Transactions transactions = new Transactions();
+    private volatile SandboxServer primary;
+    private volatile @Nullable SecondSource secondSource;
     private boolean isBehindProxies;
 
     /** What each server had received when another one was struck. */
     private final Map<SandboxServer, GtidSet> received = new HashMap<>();
 
-    private Scene(SandboxTopology servers, Map<String, String> settings, Duration betweenRows) {
+    private Scene(Sandbox sandbox, SandboxTopology servers, Map<String, String> settings, Duration betweenRows) {
+        this.sandbox = sandbox;
         this.servers = servers;
         this.primary = servers.primary();
         Application.prepare(primary);
         primary.execute(
                 "CREATE USER " + TLS_ACCOUNT + " IDENTIFIED BY '" + TLS_ACCOUNT + "' REQUIRE SSL",
-                "GRANT REPLICATION SLAVE ON *.* TO " + TLS_ACCOUNT);
+                "GRANT REPLICATION SLAVE ON *.* TO " + TLS_ACCOUNT,
+                "CREATE TABLE " + CREDENTIALS + " (account VARCHAR(32) PRIMARY KEY)",
+                "INSERT INTO " + CREDENTIALS + " VALUES ('repl')",
+                "GRANT SELECT ON " + CREDENTIALS + " TO quorate");
         servers.awaitCaughtUp(PATIENCE);
         this.watchers = new Watchers(List.of(servers.replicas().get(0).key()), settings);
         this.application = Application.over(servers.servers(), betweenRows);
@@ -80,7 +92,7 @@ final class Scene implements AutoCloseable {
                 .replicas(replicas)
                 .start();
         servers.primary().execute("SET GLOBAL read_only = OFF");
-        Scene scene = new Scene(servers, settings, betweenRows);
+        Scene scene = new Scene(sandbox, servers, settings, betweenRows);
         try {
             scene.awaitAllWell();
         } catch (AssertionError e) {
@@ -110,6 +122,20 @@ final class Scene implements AutoCloseable {
 
     Watchers watchers() {
         return watchers;
+    }
+
+    Transactions transactions() {
+        return transactions;
+    }
+
+    /** Started when a round first needs it. */
+    SecondSource secondSource() {
+        SecondSource source = secondSource;
+        if (source == null) {
+            source = new SecondSource(sandbox.start(primary.distribution()));
+            secondSource = source;
+        }
+        return source;
     }
 
     // ---- what happens to servers
@@ -153,6 +179,15 @@ final class Scene implements AutoCloseable {
         struck.add(server);
         gone.add(server);
         RollCall.of(reachable()).entries().forEach(entry -> received.put(entry.server(), entry.received()));
+    }
+
+    void noteLostTail(SandboxServer server) {
+        withoutTail.add(server);
+    }
+
+    /** Whether the server restarted without transactions that it had written as the primary. */
+    boolean hasLostItsTail(SandboxServer server) {
+        return withoutTail.contains(server);
     }
 
     /** It can be reached again, before anybody repaired it. */
@@ -222,6 +257,11 @@ final class Scene implements AutoCloseable {
         return next.get().orElseThrow();
     }
 
+    /** Waits until these replicas have applied what the primary has now. */
+    void awaitCaughtUp(List<SandboxServer> replicas) {
+        replicas.forEach(replica -> SandboxTopology.awaitCaughtUp(replica, primary, PATIENCE.dividedBy(2)));
+    }
+
     /** Has the leader probe every server now, which saves waiting for its next poll. */
     void probeAll() {
         servers().forEach(server -> await("the leader can probe " + server, () -> watchers.probe(server.key())));
@@ -241,6 +281,7 @@ final class Scene implements AutoCloseable {
             return watchers.leaderSees(primary.key(), replicas().size());
         });
         struck.clear();
+        withoutTail.clear();
         gone.clear();
         received.clear();
     }
@@ -250,5 +291,6 @@ final class Scene implements AutoCloseable {
         application.close();
         watchers.close();
         servers.close();
+        Optional.ofNullable(secondSource).ifPresent(SecondSource::close);
     }
 }

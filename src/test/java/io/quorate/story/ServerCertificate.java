@@ -9,7 +9,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Stream;
 
-/** A TLS certificate for MariaDB servers, deleted on close. MySQL has its own in the data directory. */
+/** A TLS certificate for MariaDB and MySQL 5.7, deleted on close. MySQL 8 has its own in the data directory. */
 final class ServerCertificate implements AutoCloseable {
 
     private final List<Path> folders = new ArrayList<>();
@@ -20,9 +20,11 @@ final class ServerCertificate implements AutoCloseable {
             Path folder = Files.createTempDirectory("quorate-tls");
             folders.add(folder);
             Certificates certificates = new Certificates(folder);
-            certificates.authority("ca");
-            Certificates.Issued issued = certificates.certificate("ca", "server", "IP:127.0.0.1");
-            return List.of("ssl=ON", "ssl-cert=" + issued.chain(), "ssl-key=" + issued.key());
+            // The TLS library of MySQL 5.7 reads only RSA keys in PKCS #1.
+            certificates.openssl(List.of("genrsa", "-traditional", "-out", "key.pem", "2048"));
+            certificates.openssl(List.of(
+                    "req", "-x509", "-days", "2", "-subj", "/CN=server", "-key", "key.pem", "-out", "cert.pem"));
+            return List.of("ssl=ON", "ssl-cert=" + folder.resolve("cert.pem"), "ssl-key=" + folder.resolve("key.pem"));
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         } catch (InterruptedException e) {

@@ -31,13 +31,23 @@ public final class Soak {
      *
      * @param first number of the first round, from 1: a failure is repeated by its seed and number
      * @param limit no further round begins after this time, and the soak fails
+     * @param scripts rounds to play in turn instead of drawn ones: each a fault and its circumstances, joined by {@code +}
      */
     public record Programme(
-            ServerDistribution distribution, Set<Extra> extras, long seed, int first, int count, Duration limit) {
+            ServerDistribution distribution,
+            Set<Extra> extras,
+            long seed,
+            int first,
+            int count,
+            Duration limit,
+            List<String> scripts) {
 
         List<RoundPlan> rounds() {
             return IntStream.range(first, first + count)
-                    .mapToObj(number -> RoundPlan.draw(seed, number, distribution, extras.contains(Extra.SEMI_SYNC)))
+                    .mapToObj(number -> scripts.isEmpty()
+                            ? RoundPlan.draw(seed, number, distribution, extras.contains(Extra.SEMI_SYNC))
+                            : RoundPlan.force(
+                                    seed, number, distribution, scripts.get((number - first) % scripts.size())))
                     .toList();
         }
     }
@@ -58,8 +68,9 @@ public final class Soak {
      * @param outage the application's longest time without an acknowledged row
      * @param lost acknowledged rows that no reachable replica had received
      * @param beforeFencing rows that a replaced primary without lossless semi-sync acknowledged between waking and being fenced
-     * @param isReplaced whether another server is the primary now
+     * @param isReplaced whether the fault made another server the primary
      * @param length of the whole round, with setup and repair
+     * @param phases the name and length of each part of the round
      */
     public record Round(
             int number,
@@ -69,7 +80,8 @@ public final class Soak {
             int lost,
             int beforeFencing,
             boolean isReplaced,
-            Duration length) {}
+            Duration length,
+            List<String> phases) {}
 
     /**
      * Plays all rounds.
@@ -132,7 +144,7 @@ public final class Soak {
     private static Scene open(Sandbox sandbox, Programme programme, ServerCertificate certificate) {
         ServerDistribution distribution = programme.distribution();
         List<String> options = new ArrayList<>();
-        if (distribution.isMariaDb()) {
+        if (distribution.isMariaDb() || distribution == ServerDistribution.MYSQL_5_7) {
             options.addAll(certificate.issue());
         }
         if (Lossless.isAvailable(distribution)) {
@@ -142,13 +154,17 @@ public final class Soak {
         if (programme.extras().contains(Extra.REJOIN)) {
             settings.put("AutomaticRejoin", "\"attach\"");
         }
-        return Scene.open(sandbox, distribution, RoundPlan.REPLICAS, settings, options, BETWEEN_ROWS);
+        Scene scene = Scene.open(sandbox, distribution, RoundPlan.REPLICAS, settings, options, BETWEEN_ROWS);
+        scene.application().enableUpdates();
+        return scene;
     }
 
     /** MariaDB does not expose the replication password, which a rejoin needs. */
     private static Map<String, String> credentials(ServerDistribution distribution) {
         return distribution.isMariaDb()
-                ? Map.of("ReplicationCredentialsQuery", "\"SELECT 'repl' AS user, 'repl' AS password\"")
+                ? Map.of(
+                        "ReplicationCredentialsQuery",
+                        "\"SELECT account AS user, account AS password FROM " + Scene.CREDENTIALS + "\"")
                 : Map.of();
     }
 

@@ -20,9 +20,23 @@ class SoakIT {
 
     static List<Programme> programmes() {
         return List.of(
-                new Programme(ServerDistribution.MYSQL_8_0, Set.of(), 10_700, 1, 3, LIMIT),
-                new Programme(ServerDistribution.MYSQL_8_4, Set.of(), 3447, 1, 2, LIMIT),
-                new Programme(ServerDistribution.MARIADB_11_4, Set.of(), 7733, 1, 3, LIMIT));
+                programme(
+                        ServerDistribution.MYSQL_5_7,
+                        "PRIMARY_KILLED+TLS+ERRANT_GTID+RESTORED_FROM_OLDER_COPY+RESTARTED_PRIMARY+PROXY",
+                        "PRIMARY_STALLS_BRIEFLY+STALE_IO_ERRORS+DISTANT_PRIMARY+UNUSUAL_GLOBALS",
+                        "PRIMARY_LOSES_ITS_TAIL_UNNOTICED+PURGED_LOGS"),
+                programme(
+                        ServerDistribution.MYSQL_8_4,
+                        "PRIMARY_KILLED+LOSSLESS_SEMI_SYNC+TWO_ACKNOWLEDGEMENTS+PERSISTED_SETTINGS+EXHAUSTED_RETRIES",
+                        "PRIMARY_CUT_OFF+NAMED_CHANNEL+MULTI_SOURCE+BACKUP_LOCK+DISTANT_REPLICA"),
+                programme(
+                        ServerDistribution.MARIADB_11_4,
+                        "PRIMARY_KILLED+SEVERAL_DOMAINS+RESET_BINARY_LOGS+TAKEOVER_AND_BACK+REPLICA_LOST_ITS_TAIL",
+                        "PRIMARY_AND_LEADER_KILLED+SEMI_SYNC_WITH_TIMEOUT+FILTER+READ_LOCK+RESTARTED_REPLICA+RECENT_STALL"));
+    }
+
+    private static Programme programme(ServerDistribution distribution, String... scripts) {
+        return new Programme(distribution, Set.of(), 1, 1, scripts.length, LIMIT, List.of(scripts));
     }
 
     @ParameterizedTest

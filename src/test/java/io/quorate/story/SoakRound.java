@@ -19,7 +19,10 @@ import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/** One round: applies the circumstances, asks {@code readiness}, injects the fault, checks the outcome and repairs. */
+/**
+ * One round: one or two takeovers, the fault, the repair with its rejoins, and a last takeover. Table contents are compared
+ * after each of them.
+ */
 final class SoakRound {
 
     /** How long a cluster is watched in which no failover is expected. */
@@ -34,13 +37,22 @@ final class SoakRound {
     private final Scene scene;
     private final RoundPlan plan;
     private final RoundSetup setup;
-    private final SandboxServer old;
     private final boolean rejoinsItself;
     private final long started = System.nanoTime();
-    private final long earlierRecovery;
+    private final long earlierRound;
+    private final List<String> phases = new ArrayList<>();
     private final List<SandboxServer> primaries = new ArrayList<>();
     private Optional<Prediction> answer = Optional.empty();
     private boolean isRepaired;
+    private long phaseStarted = started;
+
+    /** The primary at the time of the fault. */
+    private SandboxServer old;
+
+    /** When the takeovers before the fault had ended, as {@link System#nanoTime()}, and the last recovery until then. */
+    private long takenOver = started;
+
+    private long earlierRecovery;
 
     SoakRound(Scene scene, RoundPlan plan, boolean rejoinsItself) {
         this.scene = scene;
@@ -48,27 +60,32 @@ final class SoakRound {
         this.setup = new RoundSetup(scene, plan);
         this.old = scene.primary();
         this.rejoinsItself = rejoinsItself;
-        this.earlierRecovery = lastRecovery();
+        this.earlierRound = lastRecovery();
+        this.earlierRecovery = earlierRound;
     }
 
     /** @throws AssertionError with the timeline if a check fails */
     Round play() {
         try {
-            setup.apply();
-            return injectAndCheck(askReadiness());
+            takeOverBeforeTheFault();
+            setup.beforeFault();
+            Prediction prediction = askReadiness();
+            endPhase("circumstances");
+            return injectAndCheck(prediction);
         } catch (RuntimeException | AssertionError e) {
             throw new AssertionError(
-                    "%s %s: %s%nat %s; %s; struck %s%nreadiness: %s%nlast errors of the application: %s%n%s"
+                    "%s%s: %s%nat %s, after %s; %s; struck %s%nreadiness: %s%nlast errors of the application: %s%n%s"
                             .formatted(
                                     plan.fault(),
                                     plan.describeCircumstances(),
                                     e.getMessage(),
                                     Instant.now(),
+                                    phases,
                                     setup,
                                     scene.struck(),
                                     answer.map(Prediction::summary),
                                     scene.application().refusals(),
-                                    scene.watchers().timeline(earlierRecovery) + scene.serverLogs()),
+                                    scene.watchers().timeline(earlierRound) + scene.serverLogs()),
                     e);
         } finally {
             setup.endBackup();
@@ -80,10 +97,59 @@ final class SoakRound {
         return isRepaired;
     }
 
+    private void endPhase(String name) {
+        long now = System.nanoTime();
+        phases.add(name + " " + Duration.ofNanos(now - phaseStarted).toMillis() + " ms");
+        phaseStarted = now;
+    }
+
+    private void takeOverBeforeTheFault() {
+        if (plan.takeoverTarget().isEmpty()) {
+            scene.setBehindProxies(plan.has(Circumstance.PROXY));
+            return;
+        }
+        SandboxServer first = scene.primary();
+        SandboxServer target = scene.replicas().get(plan.takeoverTarget().getAsInt());
+        setup.beforeTakeovers(target);
+        endPhase("setup");
+        if (plan.has(Circumstance.TAKEOVER_AND_BACK)) {
+            takeOver(target);
+            target = first;
+        }
+        setup.beforeDemotion();
+        takeOver(target);
+        old = target;
+        takenOver = System.nanoTime();
+    }
+
+    /** Back to the primary that failed, if there is one. A server with reset logs stays a replica, to be rebuilt. */
+    private void takeOverAfterTheRepair() {
+        if (plan.takeoverTarget().isPresent()) {
+            List<SandboxServer> targets = scene.replicas().stream()
+                    .filter(server -> !setup.has(server, Circumstance.RESET_BINARY_LOGS))
+                    .toList();
+            takeOver(targets.contains(old) ? old : targets.get(plan.number() % targets.size()));
+            setup.undo();
+        }
+        // A small table keeps later comparisons and copies cheap.
+        scene.primary()
+                .execute("DELETE FROM " + Application.TABLE + " WHERE id < "
+                        + scene.awaitWrite(scene.primary()).row());
+    }
+
+    private void takeOver(SandboxServer target) {
+        Takeover.play(scene, setup, target);
+        List<JsonNode> since = recoveriesSince(earlierRecovery);
+        require(since.size() == 1, "the takeover was not the only recovery");
+        require(since.get(0).path("isSuccessful").asBoolean(), "the takeover is not recorded as successful");
+        earlierRecovery = since.get(0).path("id").asLong();
+        endPhase("takeover");
+    }
+
     /** Every draw leaves a complete replica to promote, so the cluster must be ready while its replicas are connected. */
     private Prediction askReadiness() {
         scene.awaitWrite(old);
-        if (plan.fault().changesLeader()) {
+        if (plan.fault().changesLeader() || plan.has(Circumstance.EXHAUSTED_RETRIES)) {
             Scene.sleep(POLL_INTERVAL);
             scene.awaitAllWell();
         }
@@ -93,8 +159,19 @@ final class SoakRound {
             return answer.filter(given -> given.isReady() || plan.has(Circumstance.STALE_IO_ERRORS))
                     .isPresent();
         });
-        require(lastRecovery() == earlierRecovery, "a recovery ran before the fault");
-        return answer.orElseThrow();
+        Optional<String> repaired = setup.replica(Circumstance.PERSISTED_SETTINGS)
+                .filter(server -> plan.has(Circumstance.LOSSLESS_SEMI_SYNC))
+                .map(server -> server.key().toString());
+        for (JsonNode recovery : recoveriesSince(earlierRecovery)) {
+            require(repaired.equals(Optional.of(recovery.path("failed").asText())), "a recovery ran before the fault");
+            earlierRecovery = recovery.path("id").asLong();
+        }
+        Prediction prediction = answer.orElseThrow();
+        scene.replicas()
+                .forEach(replica -> require(
+                        setup.isPromotable(replica) || !prediction.names(replica),
+                        "readiness names " + replica + ", which must not be promoted"));
+        return prediction;
     }
 
     private Round injectAndCheck(Prediction prediction) {
@@ -102,7 +179,12 @@ final class SoakRound {
         SandboxServer primary;
         boolean wasUnlocked;
         try (BackupWatch backup = new BackupWatch(scene, setup, plan.acknowledgements())) {
-            plan.fault().strike(scene, new Random(plan.faultSeed()));
+            Runnable fault = () -> plan.fault().strike(scene, new Random(plan.faultSeed()));
+            if (plan.has(Circumstance.EXHAUSTED_RETRIES)) {
+                Retries.exhaust(scene, setup.link().channel(), fault);
+            } else {
+                fault.run();
+            }
             primary = plan.ending() == Fault.Ending.SUCCESSOR ? awaitSuccessor(began) : watchPrimary(began);
             wasUnlocked = backup.unlocked(primary);
         }
@@ -115,16 +197,19 @@ final class SoakRound {
         primaries.add(primary);
         boolean isPredictable = primary != old && scene.struck().size() == 1 && !wasUnlocked;
         List<SandboxServer> replicas = awaitReplicas(primary, prediction);
-        Scene.await("all recoveries end", this::areRecoveriesOver);
+        Scene.await("all recoveries end", scene.watchers()::areRecoveriesOver);
         DataChecks.requireEqualTables(
                 scene,
                 primary,
-                replicas.stream().filter(server -> !setup.isFiltered(server)).toList());
+                replicas.stream().filter(server -> !setup.isIncomplete(server)).toList());
         checkRole(primary, replicas);
         int lost = checkLoss(primary, replicas, prediction);
         DataChecks.requireNone(secondWriterRows(), "rows were acknowledged by a second server");
         Duration outage = scene.application().longestBreak(began);
+        endPhase("fault");
         int beforeFencing = repair(primary);
+        endPhase("repair");
+        takeOverAfterTheRepair();
         isRepaired = true;
         require(
                 !isPredictable || prediction.names(primary),
@@ -137,7 +222,8 @@ final class SoakRound {
                 lost,
                 beforeFencing,
                 primary != old,
-                Duration.ofNanos(System.nanoTime() - started));
+                Duration.ofNanos(System.nanoTime() - started),
+                List.copyOf(phases));
     }
 
     private SandboxServer awaitSuccessor(long began) {
@@ -152,7 +238,9 @@ final class SoakRound {
 
     private SandboxServer watchPrimary(long began) {
         Scene.sleep(plan.fault() == Fault.PRIMARY_OUT_OF_OUR_SIGHT ? WATCHED_SILENT : WATCHED);
-        Scene.await("no recovery runs", () -> successor(began).isPresent() || areRecoveriesOver());
+        Scene.await(
+                "no recovery runs",
+                () -> successor(began).isPresent() || scene.watchers().areRecoveriesOver());
         if (scene.reachable().stream().allMatch(server -> server == old || server.isSeenReadOnly())) {
             scene.isBack(old);
             return old;
@@ -161,12 +249,12 @@ final class SoakRound {
         return awaitSuccessor(began);
     }
 
-    /** After a restart of their source, replicas wait for a minute whatever the nodes do. */
+    /** After a planned restart of their source, replicas wait for a minute whatever the nodes do. */
     private void reconnectAfterRestart() {
-        if (plan.has(Circumstance.STALE_IO_ERRORS) || plan.fault() == Fault.PRIMARY_RESTARTS_AT_ONCE) {
-            String column = old.distribution().isMariaDb() ? "Slave_IO_Running" : "Replica_IO_Running";
+        if (plan.has(Circumstance.STALE_IO_ERRORS)) {
             scene.replicas().stream()
-                    .filter(replica -> replica.replication().status(column).equals(Optional.of("Connecting")))
+                    .filter(replica -> Channel.all(replica).stream()
+                            .anyMatch(channel -> channel.ioThread().equals("Connecting")))
                     .forEach(replica -> replica.replication().reconnect());
         }
     }
@@ -201,10 +289,13 @@ final class SoakRound {
                 && prediction.excludesFilteredReplicas()
                 && !missingOn(primary, RollCall.of(List.of(server)).received().union(scene.received(server)))
                         .isEmpty());
+        // A roll call reads only the first channel; checkRole covers the multi-source replica.
+        List<SandboxServer> singleSource =
+                servers.stream().filter(server -> !setup.isMultiSource(server)).toList();
         List<String> complaints = new ArrayList<>();
         Scene.eventually(() -> {
             complaints.clear();
-            complaints.addAll(RollCall.of(servers).complaints(setup.errant()));
+            complaints.addAll(RollCall.of(singleSource).complaints(setup.foreign()));
             return complaints.isEmpty();
         });
         require(complaints.isEmpty(), String.join("; ", complaints));
@@ -213,19 +304,20 @@ final class SoakRound {
     }
 
     private String missingOn(SandboxServer primary, GtidSet received) {
-        return Transactions.missingOn(primary, received.subtract(setup.errant()).toLine());
+        return scene.transactions()
+                .missingOn(primary, received.subtract(setup.foreign()).toLine());
     }
 
     private void checkRole(SandboxServer primary, List<SandboxServer> replicas) {
-        require(!setup.isFiltered(primary), "the filtered replica " + primary + " was promoted");
+        require(setup.isPromotable(primary), "the incomplete or multi-source replica " + primary + " was promoted");
         for (SandboxServer replica : replicas) {
-            require(replica.replication().uses(setup.link()), replica + " lost its channel name, account or TLS");
+            setup.requireFollows(replica, primary);
             Scene.await(
                     "replica_net_timeout is 60 again on " + replica,
                     () -> replica.queryOne("SELECT @@slave_net_timeout").equals(Optional.of("60")));
         }
-        if (primary != old && plan.acknowledgements() > 0) {
-            Scene.await("semi-sync is enabled on the new primary " + primary, () -> Lossless.isAwaited(primary));
+        if (plan.acknowledgements() > 0) {
+            Scene.await("semi-sync is enabled on the primary " + primary, () -> Lossless.isAwaited(primary));
         }
     }
 
@@ -235,7 +327,7 @@ final class SoakRound {
             String missing = missingOn(primary, scene.received(server));
             require(missing.isEmpty(), primary + " lacks what " + server + " had received: " + missing);
         });
-        List<Acknowledgement> lost = Application.missing(scene.application().since(started), primary);
+        List<Acknowledgement> lost = Application.missing(scene.application().since(takenOver), primary);
         DataChecks.requireNone(
                 lost.stream()
                         .filter(row -> row.by() == primary || !scene.struck().contains(row.by()))
@@ -249,7 +341,7 @@ final class SoakRound {
     }
 
     private List<Acknowledgement> secondWriterRows() {
-        return DataChecks.byReplacedPrimaries(scene.application().since(started), primaries);
+        return DataChecks.byReplacedPrimaries(scene.application().since(takenOver), primaries);
     }
 
     /**
@@ -279,21 +371,17 @@ final class SoakRound {
                 "rows were acknowledged by a former primary");
         if (plan.has(Circumstance.LOSSLESS_SEMI_SYNC) && plan.acknowledgements() >= struck.size()) {
             DataChecks.requireNone(
-                    Application.missing(scene.application().since(started), primary),
+                    Application.missing(scene.application().since(takenOver), primary),
                     "rows acknowledged on waking are lost");
         }
-        // A small table keeps later comparisons and copies cheap.
-        primary.execute("DELETE FROM " + Application.TABLE + " WHERE id < "
-                + scene.awaitWrite(primary).row());
+        earlierRecovery = lastRecovery();
         return stray.size();
     }
 
-    private boolean areRecoveriesOver() {
-        return scene.watchers()
-                .fleet()
-                .filter(fleet ->
-                        fleet.path("recoveries").findValues("endedAt").stream().noneMatch(JsonNode::isNull))
-                .isPresent();
+    private List<JsonNode> recoveriesSince(long id) {
+        return scene.watchers().recoveries().stream()
+                .filter(recovery -> recovery.path("id").asLong() > id)
+                .toList();
     }
 
     private long lastRecovery() {
@@ -305,9 +393,7 @@ final class SoakRound {
 
     /** Only a failed server may have been recovered, and replaced only once. */
     private void checkRecoveries(Set<SandboxServer> struck) {
-        List<JsonNode> since = scene.watchers().recoveries().stream()
-                .filter(recovery -> recovery.path("id").asLong() > earlierRecovery)
-                .toList();
+        List<JsonNode> since = recoveriesSince(earlierRecovery);
         String needless = since.stream()
                 .map(recovery -> recovery.path("failed").asText())
                 .filter(failed -> struck.stream()

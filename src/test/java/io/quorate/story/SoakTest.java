@@ -10,13 +10,14 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.List;
 import java.util.Set;
 import org.junit.jupiter.api.Test;
 
 class SoakTest {
 
     private static Programme programme(long seed, int first, int count) {
-        return new Programme(ServerDistribution.MYSQL_8_4, Set.of(), seed, first, count, Duration.ZERO);
+        return new Programme(ServerDistribution.MYSQL_8_4, Set.of(), seed, first, count, Duration.ZERO, List.of());
     }
 
     @Test
@@ -39,6 +40,25 @@ class SoakTest {
                         .flatMap(programme -> programme.rounds().stream())
                         .flatMap(round -> round.circumstances().keySet().stream()))
                 .contains(Circumstance.values());
+    }
+
+    @Test
+    void theScriptOfADrawnRoundReplaysIt() {
+        for (RoundPlan drawn : programme(7, 1, 60).rounds()) {
+            String script = (drawn.fault() + drawn.describeCircumstances()).split(" ")[0];
+            assertThat(RoundPlan.force(7, drawn.number(), ServerDistribution.MYSQL_8_4, script))
+                    .isEqualTo(drawn);
+        }
+    }
+
+    @Test
+    void aScriptThatCannotBePlayedIsRefused() {
+        assertThatThrownBy(() -> RoundPlan.force(7, 1, ServerDistribution.MYSQL_8_4, "PRIMARY_KILLED+SEVERAL_DOMAINS"))
+                .isInstanceOf(IllegalArgumentException.class)
+                .hasMessageContaining("[SEVERAL_DOMAINS]");
+        assertThatThrownBy(() -> RoundPlan.force(7, 1, ServerDistribution.MYSQL_8_4, "TLS"))
+                .isInstanceOf(IllegalArgumentException.class)
+                .hasMessageContaining("PRIMARY_KILLED");
     }
 
     @Test

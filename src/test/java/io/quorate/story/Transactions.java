@@ -2,23 +2,38 @@ package io.quorate.story;
 
 import io.quorate.model.gtid.GtidSet;
 import io.quorate.sandbox.SandboxServer;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.Map;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /** Compares GTID histories. A MariaDB position alone cannot: a new primary reuses the sequence numbers it never received. */
 final class Transactions {
 
-    private Transactions() {}
+    /** MariaDB history that every server has applied, whether or not its binary log still shows it. */
+    private volatile String common = "";
 
-    /** The executed GTID set; on MariaDB the last GTID of each domain and server ID. */
-    static String of(SandboxServer server) {
-        return server.distribution().isMariaDb()
-                ? server.queryOne("SELECT @@gtid_binlog_state").orElse("")
-                : server.replication().position().replace("\n", "");
+    /** Call this before a MariaDB server's binary logs are reset, with a history that every server has applied. */
+    void noteCommon(String history) {
+        common = history;
+    }
+
+    /** The executed GTID set; on MariaDB the last GTID of each domain and server ID, in the order of their numbers. */
+    String of(SandboxServer server) {
+        if (!server.distribution().isMariaDb()) {
+            return server.replication().position().replace("\n", "");
+        }
+        Map<String, String> last = new HashMap<>();
+        split(common + "," + server.queryOne("SELECT @@gtid_binlog_state").orElse(""))
+                .forEach(gtid -> last.merge(origin(gtid), gtid, (a, b) -> includes(a, b) ? a : b));
+        return last.values().stream()
+                .sorted(Comparator.comparingLong(Transactions::sequence))
+                .collect(Collectors.joining(","));
     }
 
     /** Those of these GTIDs that the server has not executed; empty text if it has all. */
-    static String missingOn(SandboxServer server, String gtids) {
+    String missingOn(SandboxServer server, String gtids) {
         String executed = of(server);
         if (!server.distribution().isMariaDb()) {
             return GtidSet.parse(gtids).subtract(GtidSet.parse(executed)).toLine();
@@ -33,8 +48,15 @@ final class Transactions {
     }
 
     private static boolean includes(String last, String gtid) {
-        int sequence = gtid.lastIndexOf('-') + 1;
-        return last.startsWith(gtid.substring(0, sequence))
-                && Long.parseLong(last.substring(sequence)) >= Long.parseLong(gtid.substring(sequence));
+        return origin(last).equals(origin(gtid)) && sequence(last) >= sequence(gtid);
+    }
+
+    /** The domain and the server ID. */
+    private static String origin(String gtid) {
+        return gtid.substring(0, gtid.lastIndexOf('-'));
+    }
+
+    private static long sequence(String gtid) {
+        return Long.parseLong(gtid.substring(gtid.lastIndexOf('-') + 1));
     }
 }

@@ -82,6 +82,16 @@ final class Watchers implements AutoCloseable {
         return command(path, 3);
     }
 
+    /** Why the leader refused a command; empty if it ran. */
+    Optional<String> refusal(String path) {
+        try {
+            command(path);
+            return Optional.empty();
+        } catch (Refused refused) {
+            return Optional.of(String.valueOf(refused.getMessage()));
+        }
+    }
+
     /** Status 503 means that nothing was changed, as after an election, and that the client should repeat the request. */
     private JsonNode command(String path, int attempts) {
         ClusterNode leader = group.leader();
@@ -131,6 +141,20 @@ final class Watchers implements AutoCloseable {
     /** The same of the leader alone. */
     boolean leaderSees(InstanceKey primary, int replicas) {
         return fleet().filter(seen -> isWell(seen, primary, replicas)).isPresent();
+    }
+
+    /** Whether the leader has a diagnosis of this server. */
+    boolean isDiagnosed(InstanceKey server) {
+        return fleet().stream()
+                .flatMap(fleet -> all(fleet.path("clusters")))
+                .flatMap(cluster -> all(cluster.path("diagnoses")))
+                .anyMatch(diagnosis -> diagnosis.path("server").asText().equals(server.toString()));
+    }
+
+    boolean areRecoveriesOver() {
+        return fleet().filter(fleet ->
+                        fleet.path("recoveries").findValues("endedAt").stream().noneMatch(JsonNode::isNull))
+                .isPresent();
     }
 
     /** Has the leader probe a server; false if that fails. */
