@@ -11,6 +11,7 @@ import io.quorate.operations.plan.Replica;
 import io.quorate.operations.plan.Situation;
 import io.quorate.operations.plan.Step;
 import io.quorate.operations.plan.Step.Threads;
+import io.quorate.operations.plan.move.RelayLogLoss;
 import java.util.ArrayList;
 import java.util.List;
 
@@ -48,7 +49,10 @@ public record StartReplica(InstanceKey key, boolean isRestart) implements Operat
 
     @Override
     public Planned plan(Situation situation) {
-        return situation.replica(key).plan(replica -> start(replica, situation));
+        return situation
+                .replica(key)
+                .unless(replica -> RelayLogLoss.ofStart(situation.topology(), replica, isRestart))
+                .plan(replica -> start(replica, situation));
     }
 
     private Planned start(Replica replica, Situation situation) {
