@@ -29,6 +29,8 @@ class LayersTest {
     /** Each layer with the layers that it may import. The longest name that matches a package applies. */
     private static final Map<String, Set<String>> MAY_IMPORT = """
             settings: model
+            mysql: connector
+            journal: connector
             analysis:
             operations.plan:
             recovery.plan: analysis operations.plan

@@ -89,6 +89,12 @@ public interface ServerGateway extends AutoCloseable {
      */
     boolean reconnectReplication(String channel, Duration limit) throws ServerException;
 
+    /**
+     * Throws if the channel's I/O thread could not log in again after a stop: its account came from {@code START REPLICA},
+     * and {@code ReplicationCredentialsQuery} returns none.
+     */
+    default void requireRestartable(String channel) throws ServerException {}
+
     /** Restores {@code replica_net_timeout} if an interrupted call on this gateway left it lowered. */
     default void restoreNetTimeout() throws ServerException {}
 

@@ -108,8 +108,6 @@ public final class BackendSource {
         boolean isListed = false;
         try (Connection connection = backend.open();
                 Statement statement = connection.createStatement()) {
-            statement.execute("SET SESSION time_zone = '+00:00'");
-            statement.execute("SET SESSION TRANSACTION ISOLATION LEVEL REPEATABLE READ");
             statement.execute("START TRANSACTION READ ONLY");
             BackendTables tables = new BackendTables(connection, "SHOW TABLES");
             isListed = true;

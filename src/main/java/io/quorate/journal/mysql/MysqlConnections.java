@@ -1,13 +1,19 @@
 package io.quorate.journal.mysql;
 
+import com.mysql.cj.conf.ConnectionUrl;
+import com.mysql.cj.jdbc.MysqlDataSource;
+import io.quorate.connector.Remedies;
+import io.quorate.connector.SessionSetup;
 import io.quorate.journal.store.JournalException;
 import io.quorate.journal.store.MysqlUrl;
 import io.quorate.journal.store.StoreSettings;
 import java.sql.Connection;
 import java.sql.DriverManager;
 import java.sql.SQLException;
+import java.sql.Statement;
 import java.util.Properties;
 import javax.net.ssl.SSLException;
+import javax.sql.DataSource;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -16,19 +22,12 @@ public final class MysqlConnections {
 
     private static final Logger LOG = LoggerFactory.getLogger(MysqlConnections.class);
 
-    /** A year: an idle lock or writer must not be closed by the server. */
-    private static final int IDLE_SECONDS = 31_536_000;
-
     private static final int UNKNOWN_DATABASE = 1049;
 
     private final StoreSettings.Mysql settings;
 
     public MysqlConnections(StoreSettings.Mysql settings) {
         this.settings = settings;
-    }
-
-    String jdbcUrl() {
-        return settings.url();
     }
 
     /** For messages. */
@@ -46,27 +45,63 @@ public final class MysqlConnections {
                 throw e;
             }
             MysqlTables.requireCreationAllowed(name(), settings);
-            Properties creating = properties();
-            creating.setProperty("createDatabaseIfNotExist", "true");
-            DriverManager.getConnection(settings.url(), creating).close();
+            // The driver's createDatabaseIfNotExist would run before the session set-up.
+            Properties withoutSchema = properties();
+            withoutSchema.setProperty("dbname", "");
+            String schema = ConnectionUrl.getConnectionUrlInstance(settings.url(), new Properties())
+                    .getDatabase();
+            try (Connection connection = open(withoutSchema, false);
+                    Statement statement = connection.createStatement()) {
+                statement.execute("CREATE DATABASE IF NOT EXISTS `" + schema.replace("`", "``") + "`");
+            }
             LOG.info("Created {}", name());
         }
     }
 
+    /** In autocommit mode, at REPEATABLE READ. */
     public Connection open() throws SQLException {
-        return DriverManager.getConnection(settings.url(), properties());
+        return open(properties(), false);
+    }
+
+    /** Without autocommit, at READ COMMITTED. */
+    Connection openForWriting() throws SQLException {
+        return open(properties(), true);
+    }
+
+    private Connection open(Properties properties, boolean isForWriting) throws SQLException {
+        Connection connection = DriverManager.getConnection(settings.url(), properties);
+        try (Statement statement = connection.createStatement()) {
+            SessionSetup.forBackend(connection, settings.lockWaitTimeout());
+            if (isForWriting) {
+                statement.execute("SET SESSION TRANSACTION ISOLATION LEVEL READ COMMITTED");
+                connection.setAutoCommit(false);
+            }
+            return connection;
+        } catch (SQLException e) {
+            cut(connection);
+            throw e;
+        }
+    }
+
+    /** Gives a pool the connections of {@link #open()}. */
+    DataSource dataSource() {
+        return new MysqlDataSource() {
+            @Override
+            public Connection getConnection() throws SQLException {
+                return open();
+            }
+        };
     }
 
     /** Contains the password. */
-    Properties properties() {
-        Properties all = new Properties();
+    private Properties properties() {
+        Properties all = SessionSetup.backendProperties();
         all.setProperty("user", settings.user());
         all.setProperty("password", settings.password().text());
         all.setProperty(
                 "connectTimeout", Long.toString(settings.connectTimeout().toMillis()));
         all.setProperty("socketTimeout", Long.toString(settings.socketTimeout().toMillis()));
         all.setProperty("tcpKeepAlive", "true");
-        all.setProperty("characterEncoding", "UTF-8");
         // Binary protocol: payloads are sent as they are, not escaped into text of up to twice the size.
         all.setProperty("useServerPrepStmts", "true");
         // Otherwise the driver hides any error from preparing a statement. Galera reports an aborted transaction that
@@ -74,15 +109,7 @@ public final class MysqlConnections {
         all.setProperty("emulateUnsupportedPstmts", "false");
         all.setProperty("cachePrepStmts", "false");
         all.setProperty("rewriteBatchedStatements", "true");
-        // Spares questions about variables that some MariaDB versions do not have.
-        all.setProperty("useLocalSessionState", "true");
         all.setProperty("cacheServerConfiguration", "false");
-        all.setProperty(
-                "sessionVariables",
-                // Strict: what does not fit is an error, never cut off.
-                "sql_mode='STRICT_ALL_TABLES,NO_ENGINE_SUBSTITUTION',wait_timeout=" + IDLE_SECONDS
-                        + ",innodb_lock_wait_timeout="
-                        + settings.lockWaitTimeout().toSeconds());
         if (settings.maxPacketBytes() > 0) {
             all.setProperty("maxAllowedPacket", Integer.toString(MysqlServerCheck.packetLimit(settings)));
         }
@@ -94,7 +121,7 @@ public final class MysqlConnections {
         return new JournalException(
                 "The journal in " + name() + " failed at " + doing + ": " + firstLine(e) + " (SQL state "
                         + e.getSQLState() + ", error " + e.getErrorCode()
-                        + "). Check that the server runs, and the account's rights.",
+                        + "). " + Remedies.of(e).orElse("Check that the server runs, and the account's rights") + ".",
                 e);
     }
 

@@ -50,11 +50,9 @@ final class MysqlOwnership {
 
     /** Takes the named lock, or throws {@link JournalInUseException}. Returns the session that holds it. */
     Session lock() throws SQLException {
-        Connection connection = connections.open();
+        Connection connection = connections.openForWriting();
         boolean taken = false;
         try {
-            connection.setAutoCommit(false);
-            connection.setTransactionIsolation(Connection.TRANSACTION_READ_COMMITTED);
             Session session = new Session(connection);
             lockName = lockName(session.text("SELECT DATABASE()"));
             if (!session.text("SELECT GET_LOCK(" + lockName + ", " + WAIT_SECONDS + ")")

@@ -27,8 +27,12 @@ public final class MysqlServerCheck {
         if (!session.text("SELECT @@global.log_bin").equals("0")) {
             require(store, session, "sync_binlog", allowUnsafe);
         }
-        return (int) Math.min(packetLimit(settings), Long.parseLong(session.text("SELECT @@max_allowed_packet")))
-                - PACKET_OVERHEAD;
+        long serverLimit = Long.parseLong(session.text("SELECT @@max_allowed_packet"));
+        if (serverLimit <= PACKET_OVERHEAD) {
+            throw new JournalException("max_allowed_packet is " + serverLimit + " on the server of " + store
+                    + ", which leaves no room for an event. Set it to " + SMALLEST_PACKET_LIMIT + " or more.");
+        }
+        return (int) Math.min(packetLimit(settings), serverLimit) - PACKET_OVERHEAD;
     }
 
     static int packetLimit(StoreSettings.Mysql settings) {

@@ -83,11 +83,9 @@ public final class MysqlStore implements JournalStore {
     private HikariDataSource readers() {
         HikariConfig pool = new HikariConfig();
         pool.setPoolName("journal-readers");
-        pool.setJdbcUrl(connections.jdbcUrl());
-        pool.setDataSourceProperties(connections.properties());
-        pool.setAutoCommit(false);
+        pool.setDataSource(connections.dataSource());
         // All statements of one read see the same state.
-        pool.setTransactionIsolation("TRANSACTION_REPEATABLE_READ");
+        pool.setAutoCommit(false);
         pool.setMaximumPoolSize(settings.readConnections());
         pool.setMinimumIdle(0);
         pool.setConnectionTimeout(Math.max(250, settings.readTimeout().toMillis()));
@@ -119,10 +117,7 @@ public final class MysqlStore implements JournalStore {
     private Session writer() throws SQLException {
         Session current = writer;
         if (current == null) {
-            Connection connection = connections.open();
-            connection.setAutoCommit(false);
-            connection.setTransactionIsolation(Connection.TRANSACTION_READ_COMMITTED);
-            current = new Session(connection);
+            current = new Session(connections.openForWriting());
             writer = current;
         }
         return current;

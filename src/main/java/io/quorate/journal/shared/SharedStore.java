@@ -101,8 +101,6 @@ public final class SharedStore implements JournalStore {
                 .forEach(variable -> variables.put(variable.getKey(), variable.getValue()));
         server = variables.get("hostname") + ":" + variables.get("port") + "/" + variables.get("server_id");
         logsStatements = "ON".equals(variables.get("log_bin")) && !"ROW".equals(variables.get("binlog_format"));
-        // Statement-based logging does not allow READ COMMITTED.
-        fresh.execute("SET SESSION TRANSACTION ISOLATION LEVEL REPEATABLE READ");
         // Reads must include what was committed on other members.
         if ("ON".equals(variables.get("wsrep_on"))) {
             fresh.execute("SET SESSION wsrep_sync_wait = 7");

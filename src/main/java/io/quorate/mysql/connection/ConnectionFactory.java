@@ -1,6 +1,7 @@
 package io.quorate.mysql.connection;
 
 import com.mysql.cj.jdbc.NonRegisteringDriver;
+import io.quorate.connector.SessionSetup;
 import io.quorate.model.InstanceKey;
 import io.quorate.mysql.Accounts;
 import io.quorate.mysql.Settings;
@@ -33,9 +34,8 @@ public final class ConnectionFactory {
     /** What the driver shall leave out, all of it costs round trips or processor time, and what it shall allow. */
     private static final Map<String, String> PROPERTIES = Map.ofEntries(
             Map.entry("allowMultiQueries", "true"),
-            Map.entry("allowPublicKeyRetrieval", "true"),
             Map.entry("useInformationSchema", "false"),
-            Map.entry("useLocalSessionState", "true"),
+            Map.entry("jdbcCompliantTruncation", "false"),
             Map.entry("elideSetAutoCommits", "true"),
             Map.entry("dontTrackOpenResources", "true"),
             Map.entry("maintainTimeStats", "false"),
@@ -44,7 +44,6 @@ public final class ConnectionFactory {
             Map.entry("useUnbufferedInput", "true"),
             Map.entry("connectionTimeZone", "UTC"),
             Map.entry("forceConnectionTimeZoneToSession", "false"),
-            Map.entry("characterEncoding", "UTF-8"),
             Map.entry("connectionAttributes", "program_name:quorate"));
 
     /** The driver also applies the limit to results, so a lower one could fail the probe of a healthy server. */
@@ -260,7 +259,8 @@ public final class ConnectionFactory {
                     attempt.isBackDoor(),
                     settings.options().isObserveOnly());
         } catch (SQLException e) {
-            boolean isWithoutTls = encrypted && e.getErrorCode() == 0 && !Failures.isNetwork(e);
+            boolean isWithoutTls =
+                    encrypted && e.getErrorCode() == 0 && !Failures.isNetwork(e) && !Failures.isAccessDenied(e);
             SQLException failure = isWithoutTls ? new SQLException(new SSLException(e.getMessage(), e)) : e;
             Failures.tlsRejection(failure).ifPresent(reason -> tlsBackoff.failed(key, reason));
             throw failure;
@@ -282,7 +282,7 @@ public final class ConnectionFactory {
     }
 
     private Properties properties(Accounts.Account account, boolean encrypted) {
-        Properties properties = new Properties();
+        Properties properties = SessionSetup.driverProperties();
         properties.putAll(PROPERTIES);
         properties.setProperty("user", account.user());
         properties.setProperty("password", account.password().reveal());

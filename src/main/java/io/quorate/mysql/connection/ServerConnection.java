@@ -2,6 +2,7 @@ package io.quorate.mysql.connection;
 
 import com.mysql.cj.jdbc.JdbcConnection;
 import com.mysql.cj.protocol.ServerSession;
+import io.quorate.connector.SessionSetup;
 import io.quorate.mysql.binlog.BinlogDump;
 import io.quorate.mysql.binlog.RawEvent;
 import io.quorate.mysql.sql.Deadline;
@@ -33,9 +34,6 @@ public final class ServerConnection implements Session {
     /** Not an error of the server, which has positive numbers, nor of the connection. */
     private static final int MISCOUNTED = -1;
 
-    /** The driver assumes autocommit whatever the server's default is. Chaining would open a transaction after COMMIT. */
-    private static final String SESSION_SETUP = "SET SESSION autocommit = 1, completion_type = 0";
-
     private static final Duration MAX_ROUND_TRIP = Duration.ofMillis(500);
 
     private final Connection connection;
@@ -46,6 +44,7 @@ public final class ServerConnection implements Session {
     private final long connectionId;
     private final boolean isThroughBackDoor;
     private final boolean isObserveOnly;
+    private final String sessionSetup;
     private final long openedAt = System.nanoTime();
     private int silenceMillis;
     private Duration readLimit = Duration.ZERO;
@@ -68,29 +67,42 @@ public final class ServerConnection implements Session {
         JdbcConnection driver = connection.unwrap(JdbcConnection.class);
         this.state = driver.getSession().getServerSession();
         this.connectionId = driver.getSession().getThreadId();
-        setUp(SESSION_SETUP);
-        if (isObserveOnly) {
-            setUp(ReadOnlySql.SESSION_SETUP);
+        String full = String.join(SEPARATOR, SessionSetup.monitoredStatements(connection, isObserveOnly));
+        this.sessionSetup = setUp(full) ? full : SessionSetup.MINIMAL;
+        if (!sessionSetup.equals(full)) {
+            setUp(sessionSetup);
+            if (isObserveOnly) {
+                setUp(ReadOnlySql.SESSION_SETUP);
+            }
         }
     }
 
-    /** A binlog server may reject these statements; it has no transactions. */
-    private void setUp(String sql) throws SQLException {
+    /**
+     * Returns false if the server rejects the statements, as a binlog server may. An error that will pass, such as an
+     * exhausted limit, is thrown: the connection would otherwise stay in use with the server's defaults.
+     */
+    private boolean setUp(String sql) throws SQLException {
         long began = System.nanoTime();
         try {
             statement.execute(sql);
+            while (statement.getMoreResults() || statement.getUpdateCount() != -1) {
+                // An error of a later statement is thrown when its result is read.
+            }
+            return true;
         } catch (SQLException e) {
-            if (!Failures.leavesLineUsable(e)) {
+            if (!Failures.leavesLineUsable(e) || Failures.isTemporary(e)) {
                 throw e;
             }
+            return false;
+        } finally {
+            measure(began);
         }
-        measure(began);
     }
 
     /** Rolls back a transaction that a configured query left open. Otherwise sends nothing. */
     void endTransaction() throws SQLException {
         if (state.inTransactionOnServer()) {
-            setUp("ROLLBACK AND NO CHAIN" + SEPARATOR + SESSION_SETUP);
+            setUp("ROLLBACK AND NO CHAIN" + SEPARATOR + sessionSetup);
         }
     }
 

@@ -27,10 +27,11 @@ final class EventSwitch {
 
     /** A backup lock blocks {@code ALTER EVENT}. */
     static final String PREPARE =
-            "SET @client = @@character_set_client, @collation = @@collation_connection, sql_log_bin = 0, lock_wait_timeout = 3";
+            "SET @client = @@character_set_client, @collation = @@collation_connection, @mode = @@sql_mode, @wait = @@lock_wait_timeout,"
+                    + " sql_log_bin = 0, lock_wait_timeout = 3";
 
     static final String RESTORE =
-            "SET character_set_client = @client, collation_connection = @collation, sql_log_bin = 1, lock_wait_timeout = DEFAULT, sql_mode = DEFAULT";
+            "SET character_set_client = @client, collation_connection = @collation, sql_log_bin = 1, lock_wait_timeout = @wait, sql_mode = @mode";
 
     private static final int LOCK_WAIT_TIMEOUT = 1205;
     private static final int NO_SUCH_EVENT = 1539;

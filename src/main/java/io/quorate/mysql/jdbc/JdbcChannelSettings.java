@@ -66,7 +66,7 @@ final class JdbcChannelSettings implements ChannelSettings {
     }
 
     /** Columns go by their place: the query is the user's, who may call them anything. */
-    private static Optional<ReplicationCredentials> credentials(List<Row> rows) {
+    static Optional<ReplicationCredentials> credentials(List<Row> rows) {
         if (rows.isEmpty() || rows.get(0).first().orElse("").isEmpty()) {
             return Optional.empty();
         }
@@ -79,18 +79,23 @@ final class JdbcChannelSettings implements ChannelSettings {
     public void setCredentials(String channel, ReplicationCredentials credentials) throws ServerException {
         calls.call(session -> {
             try {
-                return SqlText.withEscapes(
-                        session,
-                        same -> operations.run(session, dialect -> dialect.setCredentials(channel, credentials)));
+                operations.run(session, dialect -> dialect.setCredentials(channel, credentials));
             } catch (SQLException e) {
-                throw QUOTING_ERRORS.contains(e.getErrorCode())
-                        ? new SQLException(
-                                "The replication credentials were rejected; check their length and characters",
-                                e.getSQLState(),
-                                e.getErrorCode())
-                        : e;
+                throw withoutPassword(e);
             }
+            operations.unstoredAccounts().stored(channel);
+            return true;
         });
+    }
+
+    /** Replaces an error whose text could contain the password. */
+    static SQLException withoutPassword(SQLException error) {
+        return QUOTING_ERRORS.contains(error.getErrorCode())
+                ? new SQLException(
+                        "The replication credentials were rejected; check their length and characters",
+                        error.getSQLState(),
+                        error.getErrorCode())
+                : error;
     }
 
     @Override
@@ -105,7 +110,7 @@ final class JdbcChannelSettings implements ChannelSettings {
         });
     }
 
-    private static List<Row> askIfPermitted(Session session, String sql) throws SQLException {
+    static List<Row> askIfPermitted(Session session, String sql) throws SQLException {
         try {
             return session.ask(sql);
         } catch (SQLException e) {
@@ -133,8 +138,7 @@ final class JdbcChannelSettings implements ChannelSettings {
             }
             return wanted.isEmpty()
                     ? List.of()
-                    : SqlText.withEscapes(
-                            session, same -> operations.run(session, dialect -> dialect.setOptions(channel, wanted)));
+                    : operations.run(session, dialect -> dialect.setOptions(channel, wanted));
         });
     }
 }

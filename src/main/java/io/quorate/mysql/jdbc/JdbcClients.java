@@ -20,12 +20,15 @@ import java.util.Optional;
 /** Connections and accounts by statements. */
 final class JdbcClients implements Clients {
 
+    /** InnoDB reports {@code trx_started} in the system's time zone, whatever the session's is. */
+    private static final String SYSTEM_NOW = "CONVERT_TZ(UTC_TIMESTAMP(), '+00:00', 'SYSTEM')";
+
     private static final String TRANSACTIONS =
             "SELECT p.id AS id, p.user AS user, p.host AS host, p.command AS command,"
-                    + " TIMESTAMPDIFF(SECOND, t.trx_started, NOW()) AS age"
+                    + " TIMESTAMPDIFF(SECOND, t.trx_started, " + SYSTEM_NOW + ") AS age"
                     + " FROM information_schema.innodb_trx t"
                     + " JOIN information_schema.processlist p ON p.id = t.trx_mysql_thread_id"
-                    + " WHERE t.trx_rows_modified > 0 AND t.trx_started < NOW() - INTERVAL %d SECOND"
+                    + " WHERE t.trx_rows_modified > 0 AND t.trx_started < " + SYSTEM_NOW + " - INTERVAL %d SECOND"
                     + " AND p.user <> 'system user' ORDER BY age DESC LIMIT 20";
 
     /**

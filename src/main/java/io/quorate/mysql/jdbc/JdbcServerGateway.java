@@ -91,12 +91,12 @@ final class JdbcServerGateway implements ServerGateway {
         this.limits = limits;
         this.callLimit = limits.apply(settings.limits()).call();
         this.script = new ProbeScript(switchboard.key(), settings.probing());
-        this.operations = new ReplicationCommands(script);
+        String credentialsQuery = settings.probing().queries().getOrDefault(Question.REPLICATION_CREDENTIALS, "");
+        this.operations = new ReplicationCommands(script, credentialsQuery);
         this.reader = new InstanceReader(settings.probing(), peers);
         Calls calls = new WithinLimit();
         this.binaryLogs = new JdbcBinaryLogs(calls, operations);
         this.history = new JdbcTransactionHistory(calls, operations, this::readStatus);
-        String credentialsQuery = settings.probing().queries().getOrDefault(Question.REPLICATION_CREDENTIALS, "");
         this.clients = new JdbcClients(calls, new BlockageReader(calls, script, switchboard::close));
         this.cloning = new JdbcCloning(calls, new OnNewConnection(), accounts);
         this.channelSettings = new JdbcChannelSettings(calls, operations, credentialsQuery);
@@ -193,7 +193,7 @@ final class JdbcServerGateway implements ServerGateway {
 
     @Override
     public void startUntil(String channel, BinlogCoordinates until) throws ServerException {
-        call(callLimit, line -> operations.run(line, dialect -> dialect.startUntil(channel, until)));
+        call(callLimit, line -> operations.startUntil(line, channel, until));
     }
 
     @Override
@@ -208,7 +208,7 @@ final class JdbcServerGateway implements ServerGateway {
 
     @Override
     public void startReplication(String channel, ReplicationThreads threads) throws ServerException {
-        call(callLimit, line -> operations.run(line, dialect -> dialect.start(channel, threads)));
+        call(callLimit, line -> operations.start(line, channel, threads));
     }
 
     @Override
@@ -223,7 +223,18 @@ final class JdbcServerGateway implements ServerGateway {
     @Override
     public boolean reconnectReplication(String channel, Duration limit) throws ServerException {
         Reconnection reconnection = new Reconnection(this::readStatus, operations, channel, connectLimit);
-        return call(callLimit, line -> reconnection.attempt(line, limit));
+        return call(callLimit, line -> {
+            operations.unstoredAccounts().requireRestartable(line, channel);
+            return reconnection.attempt(line, limit);
+        });
+    }
+
+    @Override
+    public void requireRestartable(String channel) throws ServerException {
+        call(callLimit, line -> {
+            operations.unstoredAccounts().requireRestartable(line, channel);
+            return true;
+        });
     }
 
     @Override

@@ -39,11 +39,24 @@ public final class ReplicationCommands {
     private static final int NO_SUCH_CONNECTION = 1617;
 
     private final ProbeScript script;
+    private final UnstoredAccounts unstoredAccounts;
     private @Nullable Dialect dialect;
 
-    /** @param script knows what kind of server it is */
     public ReplicationCommands(ProbeScript script) {
+        this(script, "");
+    }
+
+    /**
+     * @param script knows what kind of server it is
+     * @param credentialsQuery {@code ReplicationCredentialsQuery}; empty when not configured
+     */
+    ReplicationCommands(ProbeScript script, String credentialsQuery) {
         this.script = script;
+        this.unstoredAccounts = new UnstoredAccounts(this, credentialsQuery);
+    }
+
+    UnstoredAccounts unstoredAccounts() {
+        return unstoredAccounts;
     }
 
     /** Forgets what belonged to the former connection. */
@@ -146,6 +159,14 @@ public final class ReplicationCommands {
         }
     }
 
+    /** The channel's row of the replica status. */
+    Optional<Row> status(Session session, String channel) throws SQLException {
+        return askInAnyForm(session, dialect(session).replicationStatus()).stream()
+                .filter(row ->
+                        row.textOrEmpty("channel_name", "connection_name").equalsIgnoreCase(channel))
+                .findFirst();
+    }
+
     /** The options that the replica status shows; none if the channel does not exist. */
     Map<ChannelOption, String> statusOptions(Session session, String channel) throws SQLException {
         return ChannelOption.read(askInAnyForm(session, dialect(session).replicationStatus()), channel);
@@ -165,8 +186,25 @@ public final class ReplicationCommands {
                 && !options.containsKey(ChannelOption.PUBLIC_KEY_PATH);
     }
 
+    boolean start(Session session, String channel, ReplicationThreads threads) throws SQLException {
+        if (threads == ReplicationThreads.SQL) {
+            run(session, dialect -> dialect.start(channel, threads));
+        } else {
+            unstoredAccounts.start(session, channel, dialect -> dialect.start(channel, threads));
+        }
+        return true;
+    }
+
+    boolean startUntil(Session session, String channel, BinlogCoordinates until) throws SQLException {
+        unstoredAccounts.start(session, channel, dialect -> dialect.startUntil(channel, until));
+        return true;
+    }
+
     /** A named channel that does not exist counts as stopped, as the default channel does. */
     boolean stop(Session session, String channel, ReplicationThreads threads) throws SQLException {
+        if (threads != ReplicationThreads.SQL) {
+            unstoredAccounts.beforeStop(session, channel);
+        }
         try {
             run(session, dialect -> dialect.stop(channel, threads));
         } catch (SQLException e) {

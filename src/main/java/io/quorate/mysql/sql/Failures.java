@@ -1,5 +1,6 @@
 package io.quorate.mysql.sql;
 
+import io.quorate.connector.Remedies;
 import io.quorate.model.InstanceKey;
 import io.quorate.model.ProbeFailure;
 import io.quorate.model.ProbeFailure.Kind;
@@ -30,6 +31,8 @@ public final class Failures {
     private static final Set<Integer> NOT_KNOWN = Set.of(1054, 1064, 1146, 1193, 1305);
     /** Too many connections, in all (1040) or of this account (1203, 1226). */
     private static final Set<Integer> FULL = Set.of(1040, 1203, 1226);
+    /** The statement was killed (1317), or exceeded a time limit (1969, 3024). */
+    private static final Set<Integer> INTERRUPTED = Set.of(1317, 1969, 3024);
     /** Errors after which the server gives the connection up: shutting down, network, killed, idle for too long. */
     private static final Set<Integer> LAST_WORDS = Set.of(1053, 1158, 1159, 1160, 1161, 1927, 3169, 4031);
     /** The server says goodbye while it shuts down. */
@@ -58,7 +61,12 @@ public final class Failures {
     }
 
     public static boolean isAccessDenied(SQLException error) {
-        return DENIED.contains(error.getErrorCode());
+        return DENIED.contains(error.getErrorCode()) || (error.getErrorCode() == 0 && Remedies.isUnusablePlugin(error));
+    }
+
+    /** Whether the same statement may succeed later on the same connection. */
+    public static boolean isTemporary(SQLException error) {
+        return isFull(error) || INTERRUPTED.contains(error.getErrorCode());
     }
 
     /** Whether the server takes no further connection, so that another way in may help. */
@@ -88,7 +96,12 @@ public final class Failures {
                     new ProbeFailure(Kind.SERVER_ERROR, key + ": " + error.getMessage(), isPartial), 0, error);
         }
         Kind kind = kind(error, number);
-        return new ServerException(new ProbeFailure(kind, message(key, kind, error, number), isPartial), number, error);
+        String message = message(key, kind, error, number);
+        Optional<String> remedy = error instanceof SQLException sql ? Remedies.of(sql) : Optional.empty();
+        if (remedy.isPresent()) {
+            message += (message.endsWith(".") ? " " : ". ") + remedy.get();
+        }
+        return new ServerException(new ProbeFailure(kind, message, isPartial), number, error);
     }
 
     public static ServerException timeout(InstanceKey key, Duration limit, Exception error, boolean isPartial) {
@@ -105,6 +118,9 @@ public final class Failures {
                 return Kind.TOO_MANY_CONNECTIONS;
             }
             return number == SHUTTING_DOWN ? Kind.REFUSED : Kind.SERVER_ERROR;
+        }
+        if (Remedies.isUnusablePlugin(error)) {
+            return Kind.ACCESS_DENIED;
         }
         if (cause(error, SocketTimeoutException.class).isPresent()
                 || cause(error, NoRouteToHostException.class).isPresent()) {

@@ -1,7 +1,5 @@
 package io.quorate.mysql.sql;
 
-import java.sql.SQLException;
-
 /** Texts inside statements. Names come from servers and users, so none of them may end the literal it stands in. */
 public final class SqlText {
 
@@ -26,19 +24,11 @@ public final class SqlText {
     }
 
     /**
-     * A string literal for passwords and paths. It cannot end early in any {@code sql_mode}, but keeps its value only
-     * inside {@link #withEscapes}.
+     * A string literal for passwords and paths. It cannot end early in any {@code sql_mode}, and keeps its value
+     * because the session set-up turns {@code NO_BACKSLASH_ESCAPES} off.
      */
     public static String escaped(String text) {
         return "'" + text.replace("\\", "\\\\").replace("'", "''") + "'";
-    }
-
-    /** Runs statements with {@code NO_BACKSLASH_ESCAPES} off. */
-    public static <T> T withEscapes(Session session, Calls.OnSession<T> work) throws SQLException {
-        return Cleanup.after(session, "SET SESSION sql_mode = DEFAULT", same -> {
-            session.ask("SET SESSION sql_mode = ''");
-            return work.on(session);
-        });
     }
 
     /** An identifier, in any {@code sql_mode}. */

@@ -1,0 +1,65 @@
+package io.quorate.connector;
+
+import java.sql.SQLException;
+import java.util.Locale;
+import java.util.Optional;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+
+/** What to do about errors that come from an account's limits or authentication method, or from a global-only variable. */
+public final class Remedies {
+
+    /** The driver reports these without an error number. */
+    private static final Pattern UNUSABLE_PLUGIN =
+            Pattern.compile("Unable to load authentication plugin|SSL connection required for plugin");
+
+    /** Error 1226 names the resource in every language. */
+    private static final Pattern RESOURCE =
+            Pattern.compile("max_(questions|queries|updates|connections|user_connections)");
+
+    private static final String CHANGE_PLUGIN = "Change the account with ALTER USER ... IDENTIFIED WITH"
+            + " caching_sha2_password (MySQL) or mysql_native_password (MariaDB)";
+
+    private Remedies() {}
+
+    /** Whether the server asked for an authentication method that the driver lacks, or that needs TLS. */
+    public static boolean isUnusablePlugin(Throwable error) {
+        return UNUSABLE_PLUGIN.matcher(String.valueOf(error.getMessage())).find();
+    }
+
+    /** One sentence without a full stop. */
+    public static Optional<String> of(SQLException error) {
+        String message = String.valueOf(error.getMessage());
+        if (isUnusablePlugin(error)) {
+            return Optional.of(
+                    message.contains("SSL connection")
+                            ? "Enable TLS for this connection; the method sends the password in clear text"
+                            : "Quorate does not support this authentication method. " + CHANGE_PLUGIN);
+        }
+        String remedy = switch (error.getErrorCode()) {
+            case 1184 ->
+                message.contains("init_connect") ? "Correct init_connect, or grant the account what it needs" : "";
+            case 1203 -> "Raise max_user_connections, or the account's own MAX_USER_CONNECTIONS";
+            case 1226 -> "Remove the limit with ALTER USER ... WITH " + resourceOption(message) + " 0";
+            case 1461 -> "Raise max_prepared_stmt_count";
+            case 1524 -> message.contains("_password") ? CHANGE_PLUGIN : "";
+            case 1665 -> "Set binlog_format to ROW or MIXED";
+            case 1820, 1862 -> "Renew the password with ALTER USER ... IDENTIFIED BY ... PASSWORD EXPIRE NEVER";
+            // MariaDB uses 4151; MySQL uses that number for something else.
+            case 3118, 3955, 4151 -> message.contains("locked") ? "Run ALTER USER ... ACCOUNT UNLOCK" : "";
+            case 3159 -> "Enable TLS for this connection, as require_secure_transport demands";
+            default -> "";
+        };
+        return Optional.of(remedy).filter(text -> !text.isEmpty());
+    }
+
+    private static String resourceOption(String message) {
+        Matcher resource = RESOURCE.matcher(message);
+        String name = resource.find() ? resource.group(1) : "questions";
+        return switch (name) {
+            case "user_connections" -> "MAX_USER_CONNECTIONS";
+            case "questions" -> "MAX_QUERIES_PER_HOUR";
+            default -> "MAX_" + name.toUpperCase(Locale.ROOT) + "_PER_HOUR";
+        };
+    }
+}

@@ -1,0 +1,99 @@
+package io.quorate.connector;
+
+import com.mysql.cj.jdbc.JdbcConnection;
+import java.sql.Connection;
+import java.sql.SQLException;
+import java.sql.Statement;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Properties;
+
+/**
+ * Sets every session variable that Quorate's statements depend on, since a session inherits whatever a DBA has set globally
+ * or in {@code init_connect}. It runs once per connection and needs no privilege.
+ *
+ * <p>Version comments select the variables of one flavour: MariaDB skips those for MySQL 5.7 and later, and MySQL skips
+ * those that begin with {@code M}. Unlike the version in the greeting, this also works through a proxy.
+ */
+public final class SessionSetup {
+
+    /** The fallback for a binlog server or proxy that rejects the full set-up. */
+    public static final String MINIMAL = "SET SESSION autocommit = 1, completion_type = 0";
+
+    private static final String UNLIMITED_SELECTS = "sql_select_limit = 18446744073709551615, sql_big_selects = 1";
+
+    private static final String COMMON = MINIMAL + ", " + UNLIMITED_SELECTS
+            + ", sql_safe_updates = 0, sql_auto_is_null = 0, sql_quote_show_create = 1, unique_checks = 1"
+            + ", foreign_key_checks = 1, lock_wait_timeout = 86400, net_read_timeout = 30, net_write_timeout = 60"
+            + " /*!50708 , max_execution_time = 0 */ /*M!100101 , max_statement_time = 0 */"
+            + " /*M!100300 , idle_transaction_timeout = 0, idle_readonly_transaction_timeout = 0"
+            + ", idle_write_transaction_timeout = 0 */";
+
+    /** Statement-based binary logging rejects writes at the lower isolation levels. */
+    private static final String TRANSACTIONS = "SET SESSION TRANSACTION ISOLATION LEVEL REPEATABLE READ, READ ";
+
+    /** Strict, so that a value that does not fit is an error, and a table never gets another storage engine. */
+    private static final String SQL_MODE = "STRICT_ALL_TABLES,NO_ENGINE_SUBSTITUTION";
+
+    /** The DBA's configured queries may be written for these modes. Quorate's own statements work with and without them. */
+    private static final List<String> KEPT_MODES = List.of("ANSI_QUOTES", "PIPES_AS_CONCAT", "IGNORE_SPACE");
+
+    private static final Map<String, String> DRIVER = Map.of(
+            "characterEncoding", "UTF-8",
+            // Without TLS, caching_sha2_password and sha256_password need the server's RSA key.
+            "allowPublicKeyRetrieval", "true",
+            // Some MariaDB versions lack variables that the driver would ask for. The driver then assumes autocommit.
+            "useLocalSessionState", "true");
+
+    private SessionSetup() {}
+
+    /** The driver options that every connection starts from. */
+    public static Properties driverProperties() {
+        Properties properties = new Properties();
+        properties.putAll(DRIVER);
+        return properties;
+    }
+
+    /** The driver reads these variables at login, and quotes parameters by the {@code sql_mode} that it finds. */
+    public static Properties backendProperties() {
+        Properties properties = driverProperties();
+        properties.setProperty("sessionVariables", "sql_mode = '" + SQL_MODE + "', " + UNLIMITED_SELECTS);
+        return properties;
+    }
+
+    /**
+     * The statements for a monitored server. {@code time_zone} stays, because a lag query compares {@code NOW()} with a
+     * heartbeat that was written in the server's zone.
+     *
+     * @param isReadOnly makes the server refuse writes, including those of a stored function
+     */
+    public static List<String> monitoredStatements(Connection connection, boolean isReadOnly) throws SQLException {
+        String inherited = connection
+                .unwrap(JdbcConnection.class)
+                .getSession()
+                .getServerSession()
+                .getServerVariable("sql_mode");
+        List<String> modes = new ArrayList<>(KEPT_MODES);
+        modes.retainAll(List.of(String.valueOf(inherited).split(",")));
+        modes.add(SQL_MODE);
+        return List.of(
+                COMMON + ", wait_timeout = 3600, sql_mode = '" + String.join(",", modes) + "'",
+                TRANSACTIONS + (isReadOnly ? "ONLY" : "WRITE"));
+    }
+
+    /**
+     * Leaves the connection in autocommit mode at REPEATABLE READ. Change the level with a statement: the driver skips
+     * {@link Connection#setTransactionIsolation} for the level that it saw at login.
+     */
+    public static void forBackend(Connection connection, Duration rowLockTimeout) throws SQLException {
+        try (Statement statement = connection.createStatement()) {
+            // A year: the server must not close an idle connection that holds the journal's lock.
+            statement.execute(COMMON + ", wait_timeout = 31536000, time_zone = '+00:00', sql_mode = '" + SQL_MODE
+                    + "', default_storage_engine = InnoDB, innodb_lock_wait_timeout = " + rowLockTimeout.toSeconds()
+                    + " /*M!110402 , innodb_snapshot_isolation = 0 */");
+            statement.execute(TRANSACTIONS + "WRITE");
+        }
+    }
+}

@@ -1,0 +1,119 @@
+package io.quorate.mysql.jdbc;
+
+import io.quorate.mysql.ReplicationCredentials;
+import io.quorate.mysql.dialect.Dialect;
+import io.quorate.mysql.sql.Failures;
+import io.quorate.mysql.sql.Row;
+import io.quorate.mysql.sql.Session;
+import io.quorate.mysql.sql.SqlText;
+import java.sql.SQLException;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.Function;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Restarts MySQL channels whose account came from {@code START REPLICA USER = ... PASSWORD = ...}. The server forgets such
+ * an account when the I/O thread ends. Quorate passes the account of {@code ReplicationCredentialsQuery} in the same way,
+ * since the DBA chose not to store the password. Used by one thread at a time.
+ */
+final class UnstoredAccounts {
+
+    private static final Logger LOG = LoggerFactory.getLogger(UnstoredAccounts.class);
+
+    private static final String STORED = "SELECT user_name, user_password <> '' OR ssl_cert <> '' AS has_secret"
+            + " FROM mysql.slave_master_info WHERE channel_name = ";
+
+    private final ReplicationCommands commands;
+    private final String query;
+
+    /** Once stopped, a channel shows its stored account, which may be an obsolete one. */
+    private final Set<String> stoppedWithUnstoredAccount = new HashSet<>();
+
+    /** @param query empty when not configured */
+    UnstoredAccounts(ReplicationCommands commands, String query) {
+        this.commands = commands;
+        this.query = SqlText.withoutTerminator(query);
+    }
+
+    /** Call before the I/O thread is stopped. Sends nothing without a query. */
+    void beforeStop(Session session, String channel) throws SQLException {
+        if (!query.isEmpty() && isUnstored(session, channel)) {
+            stoppedWithUnstoredAccount.add(channel);
+        }
+    }
+
+    /** Call when the channel has been given a stored account. */
+    void stored(String channel) {
+        stoppedWithUnstoredAccount.remove(channel);
+    }
+
+    /** Throws if the I/O thread would have no account after a stop. */
+    void requireRestartable(Session session, String channel) throws SQLException {
+        if (isUnstored(session, channel) && configured(session).isEmpty()) {
+            throw Failures.notSent(
+                    "the I/O thread was not restarted, because its account is not stored and would be lost;"
+                            + " make ReplicationCredentialsQuery return the account, or store it with CHANGE REPLICATION SOURCE TO");
+        }
+    }
+
+    /** Runs a {@code START} statement that includes the I/O thread, adding the account if the channel needs one. */
+    void start(Session session, String channel, Function<Dialect, String> statement) throws SQLException {
+        boolean needsAccount =
+                !query.isEmpty() && (stoppedWithUnstoredAccount.contains(channel) || isUnstored(session, channel));
+        Optional<ReplicationCredentials> account = needsAccount ? configuredIfReadable(session) : Optional.empty();
+        if (account.isEmpty()) {
+            commands.run(session, statement);
+            return;
+        }
+        try {
+            commands.run(session, dialect -> withAccount(statement.apply(dialect), channel, account.get()));
+        } catch (SQLException e) {
+            throw JdbcChannelSettings.withoutPassword(e);
+        }
+        stoppedWithUnstoredAccount.remove(channel);
+    }
+
+    private static String withAccount(String start, String channel, ReplicationCredentials account) {
+        String forChannel = " FOR CHANNEL " + SqlText.quote(channel);
+        return start.substring(0, start.lastIndexOf(forChannel)) + " USER = " + SqlText.escaped(account.user())
+                + " PASSWORD = " + SqlText.escaped(account.password().reveal()) + forChannel;
+    }
+
+    /** While the I/O thread lives, the replica status shows the user of {@code START}; the table shows the stored one. */
+    private boolean isUnstored(Session session, String channel) throws SQLException {
+        if (commands.isMariaDb(session)) {
+            return false;
+        }
+        Optional<String> user =
+                commands.status(session, channel).map(row -> row.textOrEmpty("source_user", "master_user"));
+        if (user.isEmpty() || user.get().isEmpty()) {
+            return user.isPresent();
+        }
+        List<Row> stored = JdbcChannelSettings.askIfPermitted(session, STORED + SqlText.quote(channel));
+        return stored.stream()
+                .anyMatch(row -> !row.textOrEmpty("user_name").equals(user.get()) || !row.isYes("has_secret"));
+    }
+
+    private Optional<ReplicationCredentials> configured(Session session) throws SQLException {
+        return query.isEmpty() ? Optional.empty() : JdbcChannelSettings.credentials(session.ask(query));
+    }
+
+    /** A failing query must not keep a candidate's applier from starting. The I/O thread then reports its own error. */
+    private Optional<ReplicationCredentials> configuredIfReadable(Session session) throws SQLException {
+        try {
+            return configured(session);
+        } catch (SQLException e) {
+            if (!Failures.leavesLineUsable(e)) {
+                throw e;
+            }
+            LOG.warn(
+                    "ReplicationCredentialsQuery failed with error [{}], so a channel starts without its account",
+                    e.getErrorCode());
+            return Optional.empty();
+        }
+    }
+}

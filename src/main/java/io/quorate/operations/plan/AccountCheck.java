@@ -1,0 +1,71 @@
+package io.quorate.operations.plan;
+
+import io.quorate.model.InstanceKey;
+import io.quorate.model.Member;
+import io.quorate.model.ThreadState;
+import io.quorate.model.Topology;
+import io.quorate.operations.plan.Planned.Refusal;
+import java.util.Collection;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.Stream;
+
+/** Refuses to restart an I/O thread whose account came from {@code START REPLICA} and would be lost by the stop. */
+public final class AccountCheck {
+
+    private AccountCheck() {}
+
+    /** A plan that only stops replication passes, as does one that gives the channel an account. */
+    public static Planned of(Planned.Ready ready, Topology topology) {
+        List<Step> steps = Stream.concat(
+                        ready.plan().stages().stream().flatMap(stage -> stage.strands().stream()),
+                        ready.plan().afterwards().stream())
+                .flatMap(strand -> strand.steps().stream())
+                .toList();
+        for (Step step : steps) {
+            if (step instanceof Step.StopReplication stop
+                    && stop.threads() != Step.Threads.SQL
+                    && isRestartedWithoutAccount(stop, steps)) {
+                Optional<Refusal> refusal = refusal(topology, stop.key(), stop.channel());
+                if (refusal.isPresent()) {
+                    return refusal.get();
+                }
+            }
+        }
+        return ready;
+    }
+
+    /** For a takeover, which restarts the target and every other replica of the primary that it does not leave behind. */
+    public static List<Refusal> ofReplicas(Topology topology, InstanceKey primary, Collection<InstanceKey> left) {
+        return topology.replicasOf(primary).stream()
+                .filter(replica -> !left.contains(replica.key()))
+                .flatMap(replica -> replica.instance().stream()
+                        .flatMap(instance -> instance.channels().stream())
+                        .filter(channel -> channel.source().equals(primary))
+                        .flatMap(channel -> refusal(topology, replica.key(), channel.name()).stream()))
+                .toList();
+    }
+
+    private static boolean isRestartedWithoutAccount(Step.StopReplication stop, List<Step> steps) {
+        List<Step> own =
+                steps.stream().filter(step -> step.key().equals(stop.key())).toList();
+        boolean isRestarted = own.stream()
+                .anyMatch(step -> step instanceof Step.StartReplication start
+                        && start.threads() != Step.Threads.SQL
+                        && start.channel().equals(stop.channel()));
+        return isRestarted && own.stream().noneMatch(Step.BorrowAccount.class::isInstance);
+    }
+
+    private static Optional<Refusal> refusal(Topology topology, InstanceKey key, String channel) {
+        return topology.member(key)
+                .flatMap(Member::instance)
+                .filter(instance -> instance.losesAccountOnStop(channel))
+                .filter(instance -> instance.channels().stream()
+                        .anyMatch(own -> own.name().equals(channel) && own.ioThread() != ThreadState.STOPPED))
+                .map(instance -> new Refusal(
+                        RefusalCode.WRONG_STATE,
+                        key
+                                + " was started with START REPLICA USER and would lose that account when its I/O thread stops",
+                        "set ReplicationCredentialsQuery, or store the account with CHANGE REPLICATION SOURCE TO"));
+    }
+}

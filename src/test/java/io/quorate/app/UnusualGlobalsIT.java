@@ -1,0 +1,51 @@
+package io.quorate.app;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.quorate.model.RecoveryRecord;
+import io.quorate.sandbox.SandboxServer;
+import io.quorate.sandbox.ServerDistribution;
+import io.quorate.sandbox.UnusualGlobals;
+import java.util.List;
+import java.util.Map;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
+
+/** A failover of servers with unusual defaults for new sessions. */
+class UnusualGlobalsIT {
+
+    @Test
+    void failsOverMariaDb() {
+        failsOver(ServerDistribution.MARIADB_11_4);
+    }
+
+    @Tag("long")
+    @ParameterizedTest
+    @EnumSource(names = {"MYSQL_5_7", "MYSQL_8_4"})
+    void failsOver(ServerDistribution distribution) {
+        try (FailoverFixture fixture =
+                FailoverFixture.startKnowing(distribution, builder -> builder.replicas(2), all -> {
+                    all.servers().forEach(UnusualGlobals::apply);
+                    // Written for the servers' sql_mode.
+                    return Map.of("DetectClusterAliasQuery", "SELECT \"a\" || 'b' FROM (SELECT 'a' AS a) t");
+                })) {
+            List<SandboxServer> replicas = fixture.servers().replicas();
+            RecoveryRecord recovery;
+            try {
+                assertThat(fixture.member(fixture.primary())
+                                .instance()
+                                .orElseThrow()
+                                .clusterAlias())
+                        .isEqualTo("ab");
+                fixture.awaitRows(20);
+                fixture.primary().kill();
+                recovery = fixture.awaitRecovery();
+            } finally {
+                replicas.forEach(UnusualGlobals::undo);
+            }
+            fixture.aftermathOf(recovery).isFollowedByAll().hasRowsUpTo(1);
+        }
+    }
+}

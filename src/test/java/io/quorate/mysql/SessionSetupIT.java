@@ -1,0 +1,135 @@
+package io.quorate.mysql;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.catchThrowableOfType;
+
+import io.quorate.model.Instance;
+import io.quorate.model.ProbeFailure;
+import io.quorate.model.Secret;
+import io.quorate.model.WriteTrial;
+import io.quorate.mysql.jdbc.JdbcServerGateways;
+import io.quorate.mysql.sql.ServerException;
+import io.quorate.sandbox.SandboxServer;
+import io.quorate.sandbox.SandboxTopology;
+import io.quorate.sandbox.ServerDistribution;
+import io.quorate.sandbox.TestServers;
+import io.quorate.sandbox.UnusualGlobals;
+import java.sql.Connection;
+import java.sql.Statement;
+import java.time.Duration;
+import java.time.Instant;
+import java.time.InstantSource;
+import org.assertj.core.api.SoftAssertions;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
+
+/** Connections to monitored servers with unusual global variables, account limits and authentication methods. */
+class SessionSetupIT {
+
+    private static final Duration PATIENCE = Duration.ofSeconds(60);
+
+    @ParameterizedTest
+    @EnumSource(names = {"MYSQL_8_0", "MARIADB_11_4"})
+    void globalVariablesChangeNoResult(ServerDistribution distribution) throws Exception {
+        try (SandboxTopology servers =
+                        TestServers.topology(distribution).replicas(1).start();
+                Connection client = servers.primary().connect();
+                Statement application = client.createStatement()) {
+            SandboxServer primary = servers.primary();
+            SandboxServer replica = servers.server("replica1");
+            primary.execute(
+                    "GRANT CREATE, SELECT, INSERT, UPDATE ON probe.* TO quorate@'%'",
+                    "CREATE DATABASE app", "CREATE TABLE app.t (id INT PRIMARY KEY)");
+            servers.awaitCaughtUp(PATIENCE);
+            Instance stockPrimary = probe(primary, ServerLab.settings());
+            Instance stockReplica = probe(replica, ServerLab.settings());
+            servers.servers().forEach(UnusualGlobals::apply);
+
+            assertSame(probe(primary, ServerLab.settings()), stockPrimary);
+            assertSame(probe(replica, ServerLab.settings()), stockReplica);
+            application.execute("BEGIN");
+            application.execute("INSERT INTO app.t VALUES (1)");
+            try (ServerGateway onPrimary = ServerLab.operating(primary.key());
+                    ServerGateway onReplica = ServerLab.operating(replica.key())) {
+                assertThat(onPrimary.clients().busy(Duration.ofHours(1))).isEmpty();
+                onReplica.stopReplication("", ReplicationThreads.BOTH);
+                application.execute("COMMIT");
+                var written = onPrimary.readStatus().executed().orElseThrow();
+                // Longer than the server's limit for a statement.
+                assertThat(onReplica.awaitExecuted(written, Duration.ofSeconds(1)))
+                        .isFalse();
+                onReplica.startReplication("", ReplicationThreads.BOTH);
+                boolean hasCaughtUp = onReplica.awaitExecuted(written, PATIENCE);
+                assertThat(hasCaughtUp).as("%s", onReplica.readStatus()).isTrue();
+            }
+
+            UnusualGlobals.applyAll(primary);
+            try (WriteLine line = new JdbcServerGateways(ServerLab.settings(), InstantSource.system())
+                    .forWriting(primary.key(), WriteTable.parse("probe.writes").orElseThrow(), PATIENCE)) {
+                assertThat(line.attempt(Instant.now()).result()).isEqualTo(WriteTrial.Result.WRITTEN);
+            }
+            primary.execute("SET GLOBAL sql_select_limit = 0", "SET GLOBAL init_connect = DEFAULT");
+            assertThat(probe(primary, ServerLab.settings()).replicas()).isEqualTo(stockPrimary.replicas());
+        }
+    }
+
+    @Tag("long")
+    @ParameterizedTest
+    @EnumSource(names = {"MYSQL_5_7", "MYSQL_8_4", "MYSQL_9", "MARIADB_10_11"})
+    void globalVariablesChangeNoResultOnOtherVersions(ServerDistribution distribution) throws Exception {
+        globalVariablesChangeNoResult(distribution);
+    }
+
+    private static void assertSame(Instance unusual, Instance stock) {
+        assertThat(unusual)
+                .usingRecursiveComparison()
+                .ignoringFields("uptime", "lag", "settings", "channels.ioState", "channels.sqlState")
+                .isEqualTo(stock);
+    }
+
+    @Test
+    void anAccountWorksOrItsErrorNamesTheRemedy() throws Exception {
+        ServerDistribution distribution = ServerDistribution.MYSQL_8_0;
+        try (SandboxServer server = TestServers.sandbox(distribution).start(distribution)) {
+            for (String plugin : new String[] {"caching_sha2_password", "sha256_password", "mysql_native_password"}) {
+                Settings account = account(server, plugin, "WITH " + plugin + " BY 'secret'");
+                assertThat(probe(server, account).key()).isEqualTo(server.key());
+            }
+            SoftAssertions softly = new SoftAssertions();
+            softly.assertThat(failure(server, account(server, "expired", "BY 'secret' PASSWORD EXPIRE")))
+                    .matches(failure -> failure.kind() == ProbeFailure.Kind.ACCESS_DENIED)
+                    .matches(failure -> failure.message().contains("PASSWORD EXPIRE NEVER"));
+            softly.assertThat(failure(server, account(server, "locked", "BY 'secret' ACCOUNT LOCK")))
+                    .matches(failure -> failure.message().contains("ACCOUNT UNLOCK"));
+            for (int limit : new int[] {1, 2, 3, 4, 5}) {
+                softly.assertThat(failure(
+                                server,
+                                account(server, "limit" + limit, "BY 'secret' WITH MAX_QUERIES_PER_HOUR " + limit)))
+                        .matches(failure -> failure.kind() == ProbeFailure.Kind.TOO_MANY_CONNECTIONS)
+                        .matches(failure -> failure.message().contains("MAX_QUERIES_PER_HOUR 0"));
+            }
+            softly.assertAll();
+        }
+    }
+
+    private static Settings account(SandboxServer server, String user, String identified) {
+        server.execute("CREATE USER `" + user + "` IDENTIFIED " + identified, "GRANT ALL ON *.* TO `" + user + "`");
+        return Settings.withAccount(user, Secret.of("secret"))
+                .with(ServerLab.settings().names());
+    }
+
+    private static ProbeFailure failure(SandboxServer server, Settings settings) {
+        return catchThrowableOfType(ServerException.class, () -> probe(server, settings))
+                .failure();
+    }
+
+    private static Instance probe(SandboxServer server, Settings settings) throws ServerException {
+        Settings patient =
+                settings.with(new Settings.TimeLimits(PATIENCE, PATIENCE, PATIENCE, PATIENCE, Duration.ZERO));
+        try (ServerGateway gateway = ServerLab.probing(server.key(), patient)) {
+            return gateway.probe();
+        }
+    }
+}
