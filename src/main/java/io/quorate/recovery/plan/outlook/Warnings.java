@@ -99,7 +99,12 @@ final class Warnings {
                     || chosen.drawbacks().contains(Drawback.FILTERED)) {
                 add(Kind.LAST_RESORT, "as a last resort, " + chosen.describe());
             }
-            if (chosen.drawbacks().contains(Drawback.BLOCKED)) {
+            // offline_mode has the same drawback, and its own warning.
+            boolean isLocked = topology.member(successor)
+                    .flatMap(Member::instance)
+                    .flatMap(instance -> instance.hindrances().blockage())
+                    .isPresent();
+            if (isLocked && chosen.drawbacks().contains(Drawback.BLOCKED)) {
                 add(Kind.SLOW_PROMOTION, "the promotion would wait for a lock; " + chosen.describe());
             }
         });
