@@ -11,7 +11,8 @@ final class Completion {
         _quorate_client() {
           # What was typed, split at blanks: bash itself splits at colons too, and servers have them.
           local -a typed
-          read -ra typed <<<"${COMP_LINE:0:COMP_POINT}"
+          # Without -r, so that a name with escaped characters is one word. Nothing is expanded.
+          read -a typed <<<"${COMP_LINE:0:COMP_POINT}"
           [[ ${COMP_LINE:0:COMP_POINT} != *[[:space:]] ]] || typed+=('')
           local last=$((${#typed[@]} - 1)) command='' i
           local current=${typed[last]} previous=${typed[last-1]}
@@ -22,14 +23,14 @@ final class Completion {
               *) [[ -n $command || ${typed[i-1]} == -* ]] || command=${typed[i]} ;;
             esac
           done
-          local words=''
+          local words='' listing='' name
           case $previous in
             -c|--command|help) words='%2$s' ;;
             --output) words='text table json' ;;
             --color) words='auto always never' ;;
             -R|--promotion-rule) words='prefer neutral prefer_not must_not' ;;
-            -a|--alias) words=$("$1" clusters-alias --output text --timeout 1 2>/dev/null | tr ',' ' ') ;;
-            -i|-d|-s|--instance|--destination) words=$("$1" all-instances --output text --timeout 1 2>/dev/null) ;;
+            -a|--alias) listing=clusters-alias ;;
+            -i|-d|-s|--instance|--destination) listing=all-instances ;;
             *)
               if [[ $current == -* ]]; then
                 words='%3$s'
@@ -38,13 +39,21 @@ final class Completion {
               else
                 case $command in
                   completion) words='bash zsh' ;;
-                  %4$s)
-                    words=$("$1" clusters-alias --output text --timeout 1 2>/dev/null | tr ',' ' ') ;;
-                  *) words=$("$1" all-instances --output text --timeout 1 2>/dev/null) ;;
+                  %4$s) listing=clusters-alias ;;
+                  *) listing=all-instances ;;
                 esac
               fi ;;
           esac
           mapfile -t COMPREPLY < <(compgen -W "$words" -- "$current")
+          # Names come from the server. compgen -W would run commands in them, and bash inserts completions unquoted.
+          if [[ -n $listing ]]; then
+            while IFS= read -r name; do
+              if [[ -n $name && $name == "$current"* ]]; then
+                printf -v name %%q "$name"
+                COMPREPLY+=("$name")
+              fi
+            done < <("$1" "$listing" --output text --timeout 1 2>/dev/null | sed $'s/,/\\\\\\n/')
+          fi
           # Only what stands behind the last colon is replaced.
           if [[ $current == *:* && $COMP_WORDBREAKS == *:* ]]; then
             COMPREPLY=("${COMPREPLY[@]#"${current%%:*}:"}")
@@ -75,8 +84,9 @@ final class Completion {
             case ${words[2]} in
               completion) compadd bash zsh ;;
               %4$s)
-                compadd -- $("${words[1]}" clusters-alias --output text --timeout 1 2>/dev/null | tr ',' ' ') ;;
-              *) compadd -- $("${words[1]}" all-instances --output text --timeout 1 2>/dev/null) ;;
+                compadd -- ${(f)"$("${words[1]}" clusters-alias --output text --timeout 1 2>/dev/null |
+                  sed $'s/,/\\\\\\n/')"} ;;
+              *) compadd -- ${(f)"$("${words[1]}" all-instances --output text --timeout 1 2>/dev/null)"} ;;
             esac
           fi
         }

@@ -3,9 +3,12 @@ package io.quorate.metrics;
 import io.micrometer.core.instrument.Gauge;
 import io.micrometer.core.instrument.Meter;
 import io.micrometer.core.instrument.MeterRegistry;
+import io.quorate.model.Printable;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /**
  * Gauges that are set before each scrape. A series that was not set is removed, so an unknown value or a forgotten
@@ -47,8 +50,13 @@ final class Gauges {
                 cell,
                 Gauge.builder("quorate." + name, cell, read -> read.value)
                         .description(help)
-                        .tags(labels)
+                        .tags(Stream.of(labels).map(Gauges::printable).toArray(String[]::new))
                         .register(registry));
+    }
+
+    /** The exporter escapes line feeds, but no other control characters. */
+    private static String printable(String label) {
+        return Stream.of(label.split("\n", -1)).map(Printable::line).collect(Collectors.joining("\n"));
     }
 
     void removeUnset() {

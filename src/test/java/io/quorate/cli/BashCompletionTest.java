@@ -9,6 +9,7 @@ import java.nio.file.Path;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** What a person at a bash gets for a tabulator. */
 class BashCompletionTest {
@@ -17,7 +18,7 @@ class BashCompletionTest {
     private static final String TAB = """
             quorate-client() {
               case $1 in
-                clusters-alias) echo "db1:3306,shop" ;;
+                clusters-alias) echo "db1:3306,shop"; [[ -z ${ALIAS:-} ]] || echo "db9:3306,$ALIAS" ;;
                 all-instances) printf '%s\\n' db1:3306 db2:3306 127.0.0.1:3301 127.0.0.1:3302 ;;
               esac
             }
@@ -44,13 +45,31 @@ class BashCompletionTest {
                 "'quorate-client problems --output ' > text table json",
             })
     void offersWhatFits(String typed, String offered) throws IOException, InterruptedException {
+        assertThat(complete(typed, "", "")).isEqualTo(offered);
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"pay$(touch ran)", "pay`touch ran`", "pay; touch ran", "pay $HOME", "pay*", "pay'\"{a,b}"})
+    void anAliasIsCompletedAsOneLiteralWord(String alias) throws IOException, InterruptedException {
+        String runCompletedLine = "eval \"printf '<%s>' ${COMPREPLY[*]}\"";
+
+        String output = complete("quorate-client why pa", alias, runCompletedLine);
+
+        assertThat(output).endsWith("\n<" + alias + ">");
+        assertThat(folder.resolve("ran")).doesNotExist();
+    }
+
+    private String complete(String typed, String alias, String afterwards) throws IOException, InterruptedException {
         Path script = Files.writeString(
                 folder.resolve("completion"), Completion.script("bash", CommandTable.read(), "quorate-client"));
-        Process bash = new ProcessBuilder("bash", "--norc", "-c", TAB, "bash", script.toString(), typed)
-                .redirectErrorStream(true)
-                .start();
+        ProcessBuilder builder = new ProcessBuilder(
+                        "bash", "--norc", "-c", TAB + afterwards, "bash", script.toString(), typed)
+                .directory(folder.toFile())
+                .redirectErrorStream(true);
+        builder.environment().put("ALIAS", alias);
+        Process bash = builder.start();
         String said = new String(bash.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
         assertThat(bash.waitFor()).as(said).isZero();
-        assertThat(said.strip()).isEqualTo(offered);
+        return said.strip();
     }
 }

@@ -37,7 +37,7 @@ class ZshCompletionTest {
     private static final String CLIENT = """
             #!/bin/sh
             case "$1" in
-              clusters-alias) echo "db1:3306,shop" ;;
+              clusters-alias) echo "db1:3306,shop"; echo 'db9:3306,pay$(echo a,b)' ;;
               all-instances) echo "db1:3306"; echo "db2:3306" ;;
             esac
             """;
@@ -62,6 +62,7 @@ class ZshCompletionTest {
         "quorate-client relocate-rep, quorate-client relocate-replicas",
         "quorate-client -c relocate-rep, quorate-client -c relocate-replicas",
         "quorate-client topology sh, quorate-client topology shop",
+        "quorate-client topology pa, 'quorate-client topology pay\\$\\(echo\\ a,b\\)'",
         "quorate-client which-replicas db2, quorate-client which-replicas db2:3306",
         "quorate-client --outp, quorate-client --output",
         "quorate-client clusters --output ta, quorate-client clusters --output table",
