@@ -13,6 +13,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.UUID;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /**
  * Tells a {@link ReplicationGap} from lag. Servers are probed at different moments, so lacking the newest transactions of a
@@ -144,10 +145,16 @@ public final class ReplicationGaps {
             return Optional.empty();
         }
         Member source = upstream.get(0);
+        boolean hasReadToEnd = hasReadToEnd(channel, source);
+        // A connected replica may have received, since its probe, what the source has purged by now.
+        boolean isDisconnected = channel.usesGtid() && channel.ioThread() == ThreadState.STOPPED;
+        if (!hasReadToEnd && !isDisconnected) {
+            return Optional.empty();
+        }
         OracleGtidSet received = executed.union(retrieved);
         OracleGtidSet lacking = offered.subtract(received);
         GtidSet purged = source.instance().flatMap(i -> i.gtid().purged()).orElse(OracleGtidSet.empty());
-        if (hasReadToEnd(channel, source)) {
+        if (hasReadToEnd) {
             // A replica that is positioned by file may have been provisioned without the GTIDs of its backup.
             OracleGtidSet expected = channel.usesGtid() ? lacking : lacking.subtract(purged);
             Optional<ReplicationGap> skipped =
@@ -156,8 +163,6 @@ public final class ReplicationGaps {
                 return skipped;
             }
         }
-        // A connected replica may have received, since its probe, what the source has purged by now.
-        boolean isDisconnected = channel.usesGtid() && channel.ioThread() == ThreadState.STOPPED;
         return isDisconnected ? gap(Kind.PURGED, purged.subtract(received)) : Optional.empty();
     }
 
@@ -176,7 +181,9 @@ public final class ReplicationGaps {
     private static Set<UUID> uuids(List<Member> servers) {
         return servers.stream()
                 .flatMap(server -> server.instance().stream())
-                .flatMap(server -> GtidSource.parseUuid(server.serverUuid()).stream())
+                .flatMap(server -> Stream.concat(
+                        Stream.of(server.serverUuid()), server.group().map(GroupMembership::groupName).stream()))
+                .flatMap(name -> GtidSource.parseUuid(name).stream())
                 .collect(Collectors.toSet());
     }
 

@@ -7,11 +7,14 @@ import io.quorate.mysql.ReplicationThreads;
 import io.quorate.mysql.ServerGateway;
 import io.quorate.mysql.sql.ServerException;
 import io.quorate.operations.plan.Step;
+import java.time.Duration;
 import java.util.Optional;
 import java.util.function.Supplier;
 
 /** Lets a stopped replica run to a place in its source's log. */
 final class Alignment {
+
+    private static final Duration STUCK_AFTER = Duration.ofSeconds(5);
 
     private final ServerGateway line;
     private final Pause pause;
@@ -23,15 +26,21 @@ final class Alignment {
         this.pause = pause;
     }
 
-    /** Why it did not get there; empty when it did. It is not left running in any case. */
+    /** Why it did not get there; empty when it did. Only a stuck SQL thread is left running, and only when the caller stops waiting. */
     Optional<String> run(Step.RunUntil step, BinlogCoordinates until) throws ServerException {
         if (hasReached(executed(step), until)) {
             return Optional.empty();
         }
         long end = System.nanoTime() + step.limit().toNanos();
         line.startUntil(step.channel(), until);
+        Optional<BinlogCoordinates> last = Optional.empty();
+        long lastMoved = System.nanoTime();
         while (true) {
             Optional<ReplicationChannel> channel = line.readStatus().channel(step.channel());
+            if (!last.equals(channel.map(ReplicationChannel::executedCoordinates))) {
+                last = channel.map(ReplicationChannel::executedCoordinates);
+                lastMoved = System.nanoTime();
+            }
             if (hasReached(channel.map(ReplicationChannel::executedCoordinates), until)) {
                 return Optional.empty();
             }
@@ -41,7 +50,10 @@ final class Alignment {
                             .or(() -> stopped(channel.get()))
                             .or(reasonToStop);
             if (why.isPresent() || System.nanoTime() - end > 0) {
-                line.stopReplication(step.channel(), ReplicationThreads.BOTH);
+                // STOP REPLICA would wait for that thread, and the failover with it.
+                boolean isStuck =
+                        reasonToStop.get().isPresent() && System.nanoTime() - lastMoved > STUCK_AFTER.toNanos();
+                line.stopReplication(step.channel(), isStuck ? ReplicationThreads.IO : ReplicationThreads.BOTH);
                 return Optional.of(why.orElse("it has reached "
                         + channel.map(c -> c.executedCoordinates().toString()).orElse("nowhere") + " instead of "
                         + until));

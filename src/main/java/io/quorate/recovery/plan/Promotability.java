@@ -24,7 +24,7 @@ final class Promotability {
     private final Constraints constraints;
     private final Majority majority;
     private final Optional<Reach> total;
-    private final boolean hasCompleteCandidate;
+    private final boolean hasCompleteServer;
     private final boolean makesWritable;
     private final boolean mayLagBeOverridden;
 
@@ -40,7 +40,7 @@ final class Promotability {
                 .filter(contender -> ownObjections(contender).stream().noneMatch(Objection::bars))
                 .map(Contender::instance)
                 .toList();
-        this.hasCompleteCandidate = !candidates.isEmpty();
+        this.hasCompleteServer = !candidates.isEmpty() || failed.isLastCheckValid();
         this.majority = Majority.of(contenders.instances(), candidates);
     }
 
@@ -68,12 +68,12 @@ final class Promotability {
         return found;
     }
 
-    /** An operator may accept a gap only where no complete replica can be promoted. */
+    /** An operator may accept a gap only where the primary is gone and no complete replica can be promoted. */
     private Objection ofGap(ReplicationGap gap) {
         if (!gap.isPermanent()) {
             return new Objection(gap.describe(), Drawback.BLEMISH);
         }
-        return hasCompleteCandidate ? Objection.firm(gap.describe()) : Objection.overridable(gap.describe());
+        return hasCompleteServer ? Objection.firm(gap.describe()) : Objection.overridable(gap.describe());
     }
 
     /** MySQL's GTIDs name the writer's UUID, but not the server ID that decides whether its events are skipped. */

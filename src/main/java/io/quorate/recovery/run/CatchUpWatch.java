@@ -120,7 +120,9 @@ final class CatchUpWatch implements StepGuard, AutoCloseable {
     }
 
     private void seekAlternative(Map<InstanceKey, Reading> fresh) {
-        if (isClosed) {
+        Map<InstanceKey, Reading> watched = new HashMap<>(fresh);
+        watched.keySet().retainAll(decision.plan().catchUp().servers());
+        if (isClosed || !isStalled(watched)) {
             return;
         }
         String state = "its catch-up made no progress for " + STALL_LIMIT.toSeconds() + " s: "

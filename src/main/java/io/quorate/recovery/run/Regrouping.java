@@ -4,6 +4,7 @@ import io.quorate.analysis.StallPolicy;
 import io.quorate.model.BinlogCoordinates;
 import io.quorate.model.InstanceKey;
 import io.quorate.model.Member;
+import io.quorate.model.PrimaryRole;
 import io.quorate.model.RecoveryRecord;
 import io.quorate.operations.executor.ServerStepsReport;
 import io.quorate.operations.plan.EventHandover;
@@ -81,8 +82,7 @@ final class Regrouping {
         RecoveryPolicy.Promotion promotion = place.policy().promotion();
         return failure.topology()
                 .member(failure.failed())
-                .flatMap(Member::instance)
-                .map(old -> old.events().running())
+                .map(PrimaryRole::intendedEvents)
                 .filter(events -> !events.isEmpty() && promotion.isApplied() && promotion.movesEvents())
                 .map(events -> place.run(EventHandover.switching(successor, events, true))
                         .thenAccept(report -> report.failures().forEach(strand -> progress.error(strand.stateLeft()))))
@@ -224,11 +224,10 @@ final class Regrouping {
         boolean hasUnreachableReplica = failure.topology().replicasOf(failure.failed()).stream()
                 .anyMatch(replica -> !replica.isLastCheckValid());
         return plan.loss().filter(loss -> hasUnreachableReplica).stream()
-                .map(
-                        loss -> plan.successor()
-                                + " is promoted but lacks transactions that an unreachable replica may hold: "
-                                + loss.transactions() + ". Save them from there or from " + failure.failed()
-                                + " before rebuilding those servers; FailMasterPromotionOnKnownLoss refuses such a failover")
+                .map(loss -> plan.successor()
+                        + " is promoted but lacks transactions that an unreachable replica may hold: "
+                        + loss.transactions() + ". Save them from there or from " + failure.failed()
+                        + " before rebuilding those servers; FailMasterPromotionOnKnownLoss refuses such a failover")
                 .toList();
     }
 }

@@ -61,6 +61,14 @@ class CompleteSuccessorTest {
         assertThat(named(WITH_GAP + ";+ c gtid=0-2-37,0-1-42")).isInstanceOf(Refusal.class);
     }
 
+    @Test
+    void aTakeoverNeverAcceptsAGap() {
+        PlannedChoice choice = new PlannedChoice(
+                failure(WITH_GAP.replace(" refused", "")).topology(), key("a"), RecoveryPolicy.DEFAULT);
+
+        assertThat(choice.forbidding(key("b"))).hasSize(1);
+    }
+
     @ParameterizedTest
     @CsvSource(delimiter = '|', textBlock = """
             0-9-37,0-1-42 | true

@@ -17,6 +17,8 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
+import java.sql.Connection;
+import java.sql.Statement;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
@@ -158,6 +160,34 @@ class CompleteSuccessorIT {
                             .status("Slave_SQL_Running_State")
                             .orElseThrow()));
             stuck.kill();
+        }
+    }
+
+    /** The candidate is already repointed to its donor when it stalls. */
+    @Tag("long")
+    @Test
+    void aStalledCatchUpFromADonorGivesWayToTheDonor() throws Exception {
+        try (SandboxTopology servers =
+                TestServers.topology(ServerDistribution.MYSQL_8_4).replicas(2).start()) {
+            SandboxServer stuck = servers.server("replica1");
+            SandboxServer donor = servers.server("replica2");
+            createTable(servers.primary());
+            servers.awaitCaughtUp(PATIENCE);
+            Topology probed = recovery.probe(servers.primary(), stuck, donor);
+            stuck.execute("STOP REPLICA IO_THREAD");
+            insert(servers.primary(), 3);
+            SandboxTopology.awaitCaughtUp(donor, servers.primary(), PATIENCE);
+            // Row locks are invisible until the applier waits for them.
+            try (Connection holder = stuck.connect();
+                    Statement statement = holder.createStatement()) {
+                statement.execute("BEGIN");
+                statement.execute("SELECT * FROM work.t FOR SHARE");
+
+                assertThat(recovery.failOver(servers.primary(), probed).successor())
+                        .contains(donor.key());
+            }
+            insert(donor, 1);
+            Awaitility.await().atMost(PATIENCE).until(() -> rows(stuck) == 4);
         }
     }
 

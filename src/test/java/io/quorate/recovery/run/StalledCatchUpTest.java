@@ -1,0 +1,53 @@
+package io.quorate.recovery.run;
+
+import static io.quorate.model.Topologies.key;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import akka.actor.testkit.typed.javadsl.ActorTestKit;
+import io.quorate.model.BinlogCoordinates;
+import io.quorate.model.RecoveryRecord;
+import io.quorate.operations.run.FakeServer;
+import java.time.Duration;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import org.awaitility.Awaitility;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+
+class StalledCatchUpTest {
+
+    private final ActorTestKit kit = ActorTestKit.create();
+    private final ExecutorService blocking = Executors.newCachedThreadPool();
+
+    @AfterEach
+    void stop() {
+        kit.shutdownTestKit();
+        blocking.shutdownNow();
+    }
+
+    @Test
+    void aLargeTransactionThatOnlyTheCandidateReceivedIsWaitedFor() {
+        Incident incident = new Incident(kit, blocking, """
+                db1 primary refused gtid=1-905
+                + db2 io-error gtid=1-904 retrieved=1-905
+                + db3 io-error gtid=1-904
+                """);
+        FakeServer candidate = incident.servers.server("db2");
+        candidate.holdApplying();
+        candidate.waitInRealTime();
+
+        incident.start(incident.automatic());
+        Awaitility.await()
+                .atMost(Duration.ofSeconds(60))
+                .until(() -> incident.steps().stream().anyMatch(step -> step.contains("no progress")));
+        assertThat(incident.servers.writableAndUp()).isZero();
+        candidate.executeTo(BinlogCoordinates.binary("bin.000001", 2000));
+        candidate.unblock();
+        RecoveryRecord.Result result = Incident.result(incident.await());
+
+        assertThat(result.successor()).contains(key("db2"));
+        assertThat(result.errors()).isEmpty();
+        assertThat(candidate.executed())
+                .isEqualTo(incident.servers.server("db1").executed());
+    }
+}
