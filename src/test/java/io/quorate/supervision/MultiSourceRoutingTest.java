@@ -1,0 +1,224 @@
+package io.quorate.supervision;
+
+import static io.quorate.model.Topologies.NOW;
+import static io.quorate.model.Topologies.key;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import akka.actor.testkit.typed.javadsl.BehaviorTestKit;
+import akka.actor.testkit.typed.javadsl.TestInbox;
+import akka.actor.typed.javadsl.Behaviors;
+import io.quorate.TestSeed;
+import io.quorate.model.Instance;
+import io.quorate.model.InstanceKey;
+import io.quorate.model.Observation;
+import io.quorate.model.ReplicationChannel;
+import io.quorate.model.Topologies;
+import io.quorate.model.gtid.GtidSet;
+import io.quorate.probing.Fleet;
+import io.quorate.statemachine.ClusterChange;
+import io.quorate.statemachine.ClusterState;
+import java.net.URLEncoder;
+import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.NavigableSet;
+import java.util.Optional;
+import java.util.Random;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.function.Consumer;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
+
+/** What the supervisors of the clusters are told about multi-source replicas. */
+class MultiSourceRoutingTest {
+
+    private final TestInbox<Fleet.Command> fleet = TestInbox.create();
+    private final List<String> started = new ArrayList<>();
+    private final Map<String, Map<InstanceKey, Observation>> told = new HashMap<>();
+    private final Set<InstanceKey> pinged = new HashSet<>();
+    private final Map<InstanceKey, Observation> probes = new HashMap<>();
+    private final ErrantCheck errant = new ErrantCheck();
+    private ClusterState state = ClusterState.EMPTY;
+
+    private final BehaviorTestKit<Consumer<Seats>> router = BehaviorTestKit.create(Behaviors.setup(context -> {
+        Seats seats = new Seats(
+                context,
+                name -> {
+                    started.add(name);
+                    return Behaviors.ignore();
+                },
+                fleet.getRef(),
+                new MultiSourceViews(() -> state.clusters(), view -> errant.fill(view, probes, key -> List.of())));
+        return Behaviors.receiveMessage(action -> {
+            action.accept(seats);
+            return Behaviors.same();
+        });
+    }));
+
+    private void route(Consumer<Seats> action) {
+        router.run(action);
+        for (int i = 0; i < started.size(); i++) {
+            String name = started.get(i);
+            Map<InstanceKey, Observation> members = told.computeIfAbsent(name, n -> new HashMap<>());
+            String actor = "supervisor-" + URLEncoder.encode(name, StandardCharsets.UTF_8) + "-" + (i + 1);
+            for (Supervisor.Command message :
+                    router.<Supervisor.Command>childInbox(actor).getAllReceived()) {
+                if (message instanceof Supervisor.Seen seen) {
+                    members.put(seen.observation().key(), seen.observation());
+                } else if (message instanceof Supervisor.Left left) {
+                    members.remove(left.key());
+                }
+            }
+        }
+        for (Fleet.Command command : fleet.getAllReceived()) {
+            if (command instanceof Fleet.Pulse pulse && !pinged.add(pulse.key())) {
+                // Each message reverses the previous one.
+                pinged.remove(pulse.key());
+            }
+        }
+    }
+
+    private void probe(String drawing, String... names) {
+        for (String name : names) {
+            Observation seen =
+                    Topologies.parse(drawing).member(key(name)).orElseThrow().observation();
+            probes.put(seen.key(), seen);
+            route(seats -> seats.place(seen, Optional.empty()));
+        }
+    }
+
+    private Map<InstanceKey, Observation> cluster(String primary) {
+        return told.getOrDefault(key(primary).toString(), Map.of());
+    }
+
+    private Observation view(String primary, String server) {
+        return Optional.ofNullable(cluster(primary).get(key(server))).orElseThrow();
+    }
+
+    private static NavigableSet<InstanceKey> keys(String... names) {
+        return Stream.of(names).map(Topologies::key).collect(Collectors.toCollection(TreeSet::new));
+    }
+
+    @Test
+    void onlyAWriteOnTheReplicaIsErrantAndOnlyInItsDomain() {
+        probe("""
+                * mariadb
+                shop server-id=1 gtid=1-1-10
+                + both server-id=3 also-from=users gtid=1-1-10,2-2-20,2-3-21
+                  + low server-id=4 gtid=1-1-10,2-2-20
+                users server-id=2 gtid=2-2-20
+                """, "shop", "users", "both", "low", "both");
+
+        assertThat(cluster("shop")).containsOnlyKeys(keys("shop", "both", "low"));
+        assertThat(cluster("users")).containsOnlyKeys(keys("users", "both"));
+        assertThat(view("shop", "both").instance().orElseThrow().gtid().hasErrant())
+                .isFalse();
+        assertThat(view("users", "both").instance().orElseThrow().gtid().errant())
+                .contains(GtidSet.parse("2-3-21"));
+    }
+
+    @Test
+    void aRecordedPrimaryKeepsItsClusterOnlyIfItIsARecordedReplicaOfItsSource() {
+        String drawing = "shop\n+ both\n  + users2";
+        state = new ClusterChange.Identify("both:3306", "c1", "users", keys("both", "users2"))
+                .applyTo(state)
+                .state();
+        probe(drawing, "shop", "both", "users2");
+        assertThat(cluster("shop")).containsOnlyKeys(keys("shop", "both", "users2"));
+
+        state = new ClusterChange.Identify("shop:3306", "c2", "shop", keys("shop", "both"))
+                .applyTo(state)
+                .state();
+        probe(drawing, "both");
+
+        assertThat(cluster("shop")).containsOnlyKeys(keys("shop", "both"));
+        assertThat(cluster("both")).containsOnlyKeys(keys("both", "users2"));
+        assertThat(view("both", "both").above()).isEmpty();
+        assertThat(view("both", "both").otherChannels()).hasSize(1);
+        assertThat(view("shop", "both").isHome()).isFalse();
+    }
+
+    @Test
+    void afterAnyChangesEachServerIsInExactlyTheClustersOfItsSources() {
+        Random random = new Random(TestSeed.get());
+        for (int step = 0; step < 400; step++) {
+            int server = random.nextInt(7);
+            String name = "db" + server;
+            // Sources have lower numbers, so there are no rings.
+            int first = random.nextInt(server + 1);
+            int second = random.nextInt(server + 1);
+            if (random.nextInt(6) == 0) {
+                probes.remove(key(name));
+                route(seats -> seats.remove(key(name)));
+            } else if (first == server) {
+                probe(name, name);
+            } else {
+                probe("db" + first + "\n+ " + name + (second == server ? "" : " also-from=db" + second), name);
+            }
+            assertRouting();
+        }
+    }
+
+    private void assertRouting() {
+        Set<InstanceKey> sources = new HashSet<>();
+        Set<String> expected = new HashSet<>();
+        probes.forEach((key, seen) -> {
+            expected.add(key + " at home in " + root(key));
+            for (ReplicationChannel channel :
+                    seen.instance().map(Instance::channels).orElseThrow()) {
+                sources.add(channel.source());
+                expected.add(channel.source() + " at home in " + root(channel.source()));
+                if (!root(channel.source()).equals(root(key))) {
+                    expected.add(key + " also in " + root(channel.source()));
+                }
+            }
+        });
+        Set<String> actual = new HashSet<>();
+        told.forEach((name, members) -> members.forEach((key, view) -> {
+            actual.add(key + (view.isHome() ? " at home in " : " also in ") + name);
+            view.above().ifPresent(source -> assertThat(members).containsKey(source));
+        }));
+        assertThat(actual).isEqualTo(expected);
+        assertThat(pinged).isEqualTo(sources);
+    }
+
+    private InstanceKey root(InstanceKey key) {
+        return Optional.ofNullable(probes.get(key))
+                .flatMap(Observation::above)
+                .map(this::root)
+                .orElse(key);
+    }
+
+    @Test
+    void clustersThatShareAReplicaEachGetAnIdAtOnceAndKeepIt() {
+        Lineage lineage = new Lineage(List.of("c1", "c2").iterator()::next);
+        Lineage.Seen shop = seen("shop", Lineage.Head.WRITABLE, keys("shop", "shop2", "both"));
+        Lineage.Seen users = seen("users", Lineage.Head.WRITABLE, keys("users", "both"));
+        Lineage.Seen deadUsers = seen("users", Lineage.Head.SILENT, keys("both"));
+        List<List<Lineage.Seen>> looks =
+                List.of(List.of(shop), List.of(shop, users), List.of(deadUsers, shop), List.of(deadUsers, shop));
+        for (int i = 0; i < looks.size(); i++) {
+            for (ClusterChange change : lineage.changes(
+                    looks.get(i),
+                    state.clusters(),
+                    keys("shop", "users", "both"),
+                    Set.of(),
+                    NOW.plusSeconds(10L * i))) {
+                state = change.applyTo(state).state();
+            }
+        }
+        assertThat(state.clusters().nameOf("c1")).contains("shop:3306");
+        assertThat(state.clusters().nameOf("c2")).contains("users:3306");
+    }
+
+    private static Lineage.Seen seen(String primary, Lineage.Head head, Set<InstanceKey> answering) {
+        Set<InstanceKey> members = keys(primary);
+        members.addAll(answering);
+        return new Lineage.Seen(primary + ":3306", primary, primary, head, members, answering, false, keys("both"));
+    }
+}
