@@ -1,5 +1,8 @@
 package io.quorate.app;
 
+import io.quorate.analysis.Diagnosis;
+import org.junit.jupiter.params.provider.EnumSource;
+import org.junit.jupiter.params.ParameterizedTest;
 import static io.quorate.app.FailoverFixture.waiting;
 import static io.quorate.sandbox.ServerDistribution.MARIADB_11_4;
 import static io.quorate.sandbox.ServerDistribution.MYSQL_8_4;
@@ -138,8 +141,18 @@ class RestartedServersIT {
 
     @Test
     void replicasThatGaveUpWhileTheNodeWasDownConfirmTheFailureAndFollow() {
+        replicasGiveUp(MYSQL_8_4, "Replica_IO_Running");
+    }
+
+    @Test
+    @Tag("long")
+    void mariaDbReplicasThatGaveUpConfirmTheFailureAndFollow() {
+        replicasGiveUp(MARIADB_11_4, "Slave_IO_Running", "master-retry-count=3");
+    }
+
+    private static void replicasGiveUp(ServerDistribution version, String ioColumn, String... options) {
         try (FailoverFixture fixture =
-                FailoverFixture.start(MYSQL_8_4, builder -> builder.replicas(2), Map.of("InstancePollSeconds", 1))) {
+                FailoverFixture.start(version, builder -> builder.replicas(2).with(options), Map.of("InstancePollSeconds", 1))) {
             fixture.servers()
                     .replicas()
                     .forEach(replica -> replica.replication().retryEvery(Duration.ofSeconds(1)));
@@ -151,9 +164,9 @@ class RestartedServersIT {
 
             fixture.primary().kill();
             for (SandboxServer replica : fixture.servers().replicas()) {
-                waiting(replica + " has used up the stock number of retries")
+                waiting(replica + " has used up its retries")
                         .until(() -> replica.replication()
-                                .status("Replica_IO_Running")
+                                .status(ioColumn)
                                 .equals(Optional.of("No")));
             }
             fixture.node().restart();
@@ -162,6 +175,35 @@ class RestartedServersIT {
             fixture.aftermathOf(fixture.awaitRecovery())
                     .isFollowedByAll()
                     .hasRowsUpTo(fixture.load().acknowledged());
+        }
+    }
+
+    @ParameterizedTest
+    @Tag("long")
+    @EnumSource(names = {"MYSQL_5_7", "MYSQL_8_4", "MARIADB_11_4"})
+    void anIdleReplicaIsNotStuckAfterARestartOfItsSourceButOneWithAnErrorIs(ServerDistribution version) {
+        try (FailoverFixture fixture = FailoverFixture.start(
+                version,
+                builder -> builder.replicas(1),
+                Map.of("FailureConfirmationSeconds", 300, "InstancePollSeconds", 1, "StuckReplicaSeconds", 3))) {
+            SandboxServer primary = fixture.primary();
+            SandboxServer replica = fixture.server("replica1");
+            fixture.awaitRows(5);
+            fixture.load().stop();
+            fixture.servers().awaitCaughtUp(SOON);
+            primary.restart();
+            SandboxTopology.awaitReplicating(replica, SOON);
+            primary.execute("FLUSH BINARY LOGS");
+            fixture.awaitRounds(7);
+            assertThat(fixture.diagnoses()).noneMatch(diagnosis -> diagnosis.key().equals(replica.key()));
+
+            primary.execute("SET sql_log_bin = 0", "CREATE TABLE app.unlogged (id INT)", "SET sql_log_bin = 1", "INSERT INTO app.unlogged VALUES (1)");
+
+            fixture.awaitDiagnosis(replica, "StuckReplica", "");
+            assertThat(fixture.diagnoses())
+                    .filteredOn(diagnosis -> diagnosis.key().equals(replica.key()))
+                    .flatExtracting(Diagnosis::evidence)
+                    .anyMatch(evidence -> evidence.toString().contains("1146"));
         }
     }
 
