@@ -109,6 +109,9 @@ final class ReplicaReconnect {
         if (permission.get() != Permission.GRANTED || (!isUnfinished && mustBeLeftAlone(before.get()))) {
             return ForcedReconnect.Result.INCONCLUSIVE;
         }
+        if (!isUnfinished) {
+            replica.requireRestartable(channel.name());
+        }
         if (!isUnfinished && !new ReconnectIntent(source(), replica.netTimeout()).store(log, replica.key())) {
             return ForcedReconnect.Result.INCONCLUSIVE;
         }

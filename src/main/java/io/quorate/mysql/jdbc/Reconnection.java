@@ -51,7 +51,7 @@ final class Reconnection {
     void begin(ServerConnection line) throws SQLException {
         limit.lower(line, ServerGateway.WARY_CONNECT_SECONDS);
         try {
-            operations.run(line, dialect -> dialect.start(channel, ReplicationThreads.BOTH));
+            operations.start(line, channel, ReplicationThreads.BOTH);
             awaitOutcome(line, Deadline.in(BEGINS_WITHIN));
         } finally {
             limit.restore(line);
@@ -81,8 +81,8 @@ final class Reconnection {
     }
 
     private boolean restart(ServerConnection line, Duration patience) throws SQLException {
-        operations.run(line, dialect -> dialect.stop(channel, ReplicationThreads.IO));
-        operations.run(line, dialect -> dialect.start(channel, ReplicationThreads.IO));
+        operations.stop(line, channel, ReplicationThreads.IO);
+        operations.start(line, channel, ReplicationThreads.IO);
         return awaitOutcome(line, Deadline.in(patience));
     }
 

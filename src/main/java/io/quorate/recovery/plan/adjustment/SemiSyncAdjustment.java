@@ -1,5 +1,6 @@
 package io.quorate.recovery.plan.adjustment;
 
+import io.quorate.operations.plan.AccountCheck;
 import io.quorate.model.Amount;
 import io.quorate.model.Instance;
 import io.quorate.model.InstanceKey;
@@ -121,6 +122,7 @@ public record SemiSyncAdjustment(InstanceKey key, SemiSyncRule rule) implements 
     private static Optional<Plan> plan(SemiSyncBalance.Switch one, Situation situation) {
         return new SwitchSemiSync(one.key(), Side.REPLICA, one.on())
                 .plan(situation)
+                .<Planned>fold(ready -> AccountCheck.of(ready, situation.topology()), refusal -> refusal)
                 .fold(ready -> Optional.of(ready.plan()), refusal -> Optional.empty());
     }
 }
