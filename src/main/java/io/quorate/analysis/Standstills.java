@@ -93,8 +93,10 @@ final class Standstills {
         if (known == null || !known.read().equals(read) || known.sourceAt().isEmpty()) {
             return new Mark(executed, backlogSince, read, source, isDisconnectedAndBehind ? seen : null);
         }
-        Instant behindSince = known.behindSince();
-        if (behindSince == null && (isDisconnectedAndBehind || source.follows(known.sourceAt()))) {
+        // The source can be probed later than the replica, and then moves on to what the replica has read already.
+        boolean isBehind = source.follows(read) && (isDisconnectedAndBehind || source.follows(known.sourceAt()));
+        Instant behindSince = isBehind ? known.behindSince() : null;
+        if (behindSince == null && isBehind) {
             behindSince = seen;
         }
         return new Mark(executed, backlogSince, read, known.sourceAt(), behindSince);

@@ -1,13 +1,11 @@
 package io.quorate.app;
 
-import io.quorate.analysis.Diagnosis;
-import org.junit.jupiter.params.provider.EnumSource;
-import org.junit.jupiter.params.ParameterizedTest;
 import static io.quorate.app.FailoverFixture.waiting;
 import static io.quorate.sandbox.ServerDistribution.MARIADB_11_4;
 import static io.quorate.sandbox.ServerDistribution.MYSQL_8_4;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.quorate.analysis.Diagnosis;
 import io.quorate.model.Instance;
 import io.quorate.model.LastKnownServer;
 import io.quorate.model.RecoveryKind;
@@ -21,6 +19,8 @@ import java.util.Map;
 import java.util.Optional;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
 
 /** What a restart takes from a server, or gives back to it, is noticed and put right. */
 class RestartedServersIT {
@@ -151,8 +151,8 @@ class RestartedServersIT {
     }
 
     private static void replicasGiveUp(ServerDistribution version, String ioColumn, String... options) {
-        try (FailoverFixture fixture =
-                FailoverFixture.start(version, builder -> builder.replicas(2).with(options), Map.of("InstancePollSeconds", 1))) {
+        try (FailoverFixture fixture = FailoverFixture.start(
+                version, builder -> builder.replicas(2).with(options), Map.of("InstancePollSeconds", 1))) {
             fixture.servers()
                     .replicas()
                     .forEach(replica -> replica.replication().retryEvery(Duration.ofSeconds(1)));
@@ -165,9 +165,7 @@ class RestartedServersIT {
             fixture.primary().kill();
             for (SandboxServer replica : fixture.servers().replicas()) {
                 waiting(replica + " has used up its retries")
-                        .until(() -> replica.replication()
-                                .status(ioColumn)
-                                .equals(Optional.of("No")));
+                        .until(() -> replica.replication().status(ioColumn).equals(Optional.of("No")));
             }
             fixture.node().restart();
             fixture.operator().command("enable-global-recoveries");
@@ -195,9 +193,14 @@ class RestartedServersIT {
             SandboxTopology.awaitReplicating(replica, SOON);
             primary.execute("FLUSH BINARY LOGS");
             fixture.awaitRounds(7);
-            assertThat(fixture.diagnoses()).noneMatch(diagnosis -> diagnosis.key().equals(replica.key()));
+            assertThat(fixture.diagnoses())
+                    .noneMatch(diagnosis -> diagnosis.key().equals(replica.key()));
 
-            primary.execute("SET sql_log_bin = 0", "CREATE TABLE app.unlogged (id INT)", "SET sql_log_bin = 1", "INSERT INTO app.unlogged VALUES (1)");
+            primary.execute(
+                    "SET sql_log_bin = 0",
+                    "CREATE TABLE app.unlogged (id INT)",
+                    "SET sql_log_bin = 1",
+                    "INSERT INTO app.unlogged VALUES (1)");
 
             fixture.awaitDiagnosis(replica, "StuckReplica", "");
             assertThat(fixture.diagnoses())

@@ -1,12 +1,12 @@
 package io.quorate.recovery.plan.adjustment;
 
-import io.quorate.operations.plan.AccountCheck;
 import io.quorate.model.Amount;
 import io.quorate.model.Instance;
 import io.quorate.model.InstanceKey;
 import io.quorate.model.Member;
 import io.quorate.model.SemiSync;
 import io.quorate.model.Topology;
+import io.quorate.operations.plan.AccountCheck;
 import io.quorate.operations.plan.Plan;
 import io.quorate.operations.plan.Planned;
 import io.quorate.operations.plan.Planned.Ready;
