@@ -42,7 +42,7 @@ final class ReplicationStartCheck {
         for (int looks = 1; ; looks++) {
             ReplicationStatus status = line.readStatus();
             Optional<ReplicationChannel> channel = status.channel(step.channel());
-            if (channel.filter(ReplicationChannel::isReplicating).isPresent()) {
+            if (channel.filter(ReplicationStartCheck::isAccepted).isPresent()) {
                 return tried(step, status, channel.get());
             }
             Optional<String> stopped = channel.flatMap(StepCalls::whyStopped);
@@ -62,6 +62,14 @@ final class ReplicationStartCheck {
             }
             pause.take(StepCalls.BETWEEN_LOOKS);
         }
+    }
+
+    /**
+     * The I/O thread counts as running before the source has checked its GTID position. A change of source clears the
+     * name of the binary log, and the source sends a name only after it has accepted that position.
+     */
+    private static boolean isAccepted(ReplicationChannel channel) {
+        return channel.isReplicating() && !(channel.usesGtid() && channel.readCoordinates().isEmpty());
     }
 
     private boolean answers(InstanceKey source) {

@@ -70,6 +70,12 @@ class ReplicationStartCheckTest {
     }
 
     @Test
+    void runningThreadsAreNotEnoughBeforeTheSourceHasAcceptedThePosition() throws ServerException {
+        replica.awaitFirstEvent();
+        assertThat(await(new Step.AwaitReplicating(REPLICA, "", Duration.ZERO))).isPresent();
+    }
+
+    @Test
     void aSourceThatIsGoneIsNotWaitedFor() throws ServerException {
         servers.server("db1").die();
         assertThat(await(new Step.AwaitReplicating(REPLICA, "", Duration.ofHours(1))))

@@ -54,6 +54,7 @@ public final class FakeServer {
     private int looksWithoutReceiving;
     private Optional<BinlogCoordinates> place = Optional.empty();
     private boolean holdsApplying;
+    private volatile boolean awaitsFirstEvent;
     volatile boolean endsWaitsEarly;
     private volatile boolean waitsInRealTime;
     private int blockageChecks;
@@ -138,6 +139,11 @@ public final class FakeServer {
     /** Waits that do not succeed take their whole limit, instead of ending at once. */
     public void waitInRealTime() {
         waitsInRealTime = true;
+    }
+
+    /** Its I/O thread is connected, and has received nothing from the source. */
+    public void awaitFirstEvent() {
+        awaitsFirstEvent = true;
     }
 
     /** Its waits for GTIDs succeed whatever it has executed, as MariaDB's do once the sequence number is reached. */
@@ -424,7 +430,7 @@ public final class FakeServer {
                 sqlRuns ? ThreadState.RUNNING : ThreadState.STOPPED,
                 ioThread() == ThreadState.CONNECTING ? REFUSED : ReplicationError.NONE,
                 sqlError,
-                template.readCoordinates(),
+                awaitsFirstEvent ? BinlogCoordinates.NONE : template.readCoordinates(),
                 place.orElse(template.executedCoordinates()),
                 template.relayCoordinates(),
                 received,

@@ -98,7 +98,7 @@ public final class Takeovers extends AbstractBehavior<Takeovers.Command> {
         getContext()
                 .pipeToSelf(
                         scout.explore(run.order().request(), run.order().known())
-                                .thenCompose(findings -> run.order().isDryRun()
+                                .thenCompose(findings -> run.order().isDryRun() || TrialConnection.isPointless(findings.result())
                                         ? CompletableFuture.completedFuture(findings)
                                         : scout.withTrialConnection(findings)),
                         (findings, failure) -> failure == null

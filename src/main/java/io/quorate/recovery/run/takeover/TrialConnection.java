@@ -1,5 +1,8 @@
 package io.quorate.recovery.run.takeover;
 
+import io.quorate.recovery.plan.takeover.TakeoverResult;
+import io.quorate.recovery.plan.takeover.TakeoverPlan;
+import io.quorate.operations.plan.ReplicationCompatibility;
 import io.quorate.model.InstanceKey;
 import io.quorate.mysql.ChannelSettings;
 import io.quorate.mysql.ReplicationCredentials;
@@ -17,6 +20,14 @@ final class TrialConnection {
     private static final Logger LOG = LoggerFactory.getLogger(TrialConnection.class);
 
     private TrialConnection() {}
+
+    /** An older primary that stays stopped connects only after its upgrade, and may lack the authentication plugin now. */
+    static boolean isPointless(TakeoverResult result) {
+        return result instanceof TakeoverPlan plan
+                && !plan.request().startsOldPrimary()
+                && ReplicationCompatibility.isOlder(
+                        plan.pair().oldPrimary(), plan.pair().target().instance().orElseThrow());
+    }
 
     /** Empty also where no trial is possible: unknown credentials, or a server that allows no further channel. */
     static Optional<Planned.Refusal> refusal(Pair pair, ServerConnections servers) {
