@@ -69,7 +69,8 @@ final class ReplicationStartCheck {
      * name of the binary log, and the source sends a name only after it has accepted that position.
      */
     private static boolean isAccepted(ReplicationChannel channel) {
-        return channel.isReplicating() && !(channel.usesGtid() && channel.readCoordinates().isEmpty());
+        return channel.isReplicating()
+                && !(channel.usesGtid() && channel.readCoordinates().isEmpty());
     }
 
     private boolean answers(InstanceKey source) {

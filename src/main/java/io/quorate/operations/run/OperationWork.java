@@ -11,6 +11,7 @@ import io.quorate.operations.executor.PlanExecutor;
 import io.quorate.operations.executor.ServerConnections;
 import io.quorate.operations.executor.StepGuard;
 import io.quorate.operations.executor.StepReport;
+import io.quorate.operations.plan.AccountCheck;
 import io.quorate.operations.plan.Concern;
 import io.quorate.operations.plan.OnOneServer;
 import io.quorate.operations.plan.Operation;
@@ -173,6 +174,7 @@ final class OperationWork {
         Planned planned = operation
                 .plan(new Situation(
                         fresh, with.policy(), with.clock().instant(), with.equivalences(), turnedAway(), failedAt()))
+                .<Planned>fold(ready -> AccountCheck.of(ready, fresh), refusal -> refusal)
                 .fold(ready -> withinLocks(ready, concern), refusal -> refusal);
         return planned instanceof Planned.Ready ready
                 ? CompletableFuture.supplyAsync(

@@ -44,7 +44,8 @@ class TopologyActionsIT {
         second = servers.replicas().get(0);
         third = servers.replicas().get(1);
         first.execute(
-                "GRANT BACKUP_ADMIN, CLONE_ADMIN, REFERENCES ON *.* TO quorate@'%'", "GRANT INSERT ON mysql.plugin TO quorate@'%'");
+                "GRANT BACKUP_ADMIN, CLONE_ADMIN, REFERENCES ON *.* TO quorate@'%'",
+                "GRANT INSERT ON mysql.plugin TO quorate@'%'");
         node = LocalNode.watching(
                 List.of(first.key()), Map.of("InstancePollSeconds", 1, "DetectClusterAliasQuery", "SELECT 'shop'"));
         open("cluster/shop");

@@ -5,6 +5,7 @@ import io.quorate.model.Instance;
 import io.quorate.model.InstanceKey;
 import io.quorate.model.Member;
 import io.quorate.model.Topology;
+import io.quorate.operations.plan.AccountCheck;
 import io.quorate.operations.plan.Cause;
 import io.quorate.operations.plan.Checked;
 import io.quorate.operations.plan.Planned.Refusal;
@@ -158,6 +159,8 @@ public final class TakeoverPlanner {
         RoleCheck role =
                 new RoleCheck(pair, request, look, policy, siblings.left().keySet());
         obstacles.addAll(role.obstacles());
+        obstacles.addAll(AccountCheck.ofReplicas(
+                look.topology(), pair.primary().key(), siblings.left().keySet()));
         if (!obstacles.isEmpty()) {
             return new TakeoverResult.Obstacles(obstacles);
         }

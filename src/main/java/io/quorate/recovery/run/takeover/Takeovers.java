@@ -98,9 +98,10 @@ public final class Takeovers extends AbstractBehavior<Takeovers.Command> {
         getContext()
                 .pipeToSelf(
                         scout.explore(run.order().request(), run.order().known())
-                                .thenCompose(findings -> run.order().isDryRun() || TrialConnection.isPointless(findings.result())
-                                        ? CompletableFuture.completedFuture(findings)
-                                        : scout.withTrialConnection(findings)),
+                                .thenCompose(findings ->
+                                        run.order().isDryRun() || TrialConnection.isPointless(findings.result())
+                                                ? CompletableFuture.completedFuture(findings)
+                                                : scout.withTrialConnection(findings)),
                         (findings, failure) -> failure == null
                                 ? new Explored(run, policy, lines, scout, findings)
                                 : new Broke(lines, String.valueOf(failure.getMessage()), run.replyTo()));

@@ -1,8 +1,5 @@
 package io.quorate.recovery.run.takeover;
 
-import io.quorate.recovery.plan.takeover.TakeoverResult;
-import io.quorate.recovery.plan.takeover.TakeoverPlan;
-import io.quorate.operations.plan.ReplicationCompatibility;
 import io.quorate.model.InstanceKey;
 import io.quorate.mysql.ChannelSettings;
 import io.quorate.mysql.ReplicationCredentials;
@@ -10,7 +7,10 @@ import io.quorate.mysql.sql.ServerException;
 import io.quorate.operations.executor.ServerConnections;
 import io.quorate.operations.plan.Planned;
 import io.quorate.operations.plan.RefusalCode;
+import io.quorate.operations.plan.ReplicationCompatibility;
 import io.quorate.recovery.plan.takeover.Pair;
+import io.quorate.recovery.plan.takeover.TakeoverPlan;
+import io.quorate.recovery.plan.takeover.TakeoverResult;
 import java.util.Optional;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -26,7 +26,8 @@ final class TrialConnection {
         return result instanceof TakeoverPlan plan
                 && !plan.request().startsOldPrimary()
                 && ReplicationCompatibility.isOlder(
-                        plan.pair().oldPrimary(), plan.pair().target().instance().orElseThrow());
+                        plan.pair().oldPrimary(),
+                        plan.pair().target().instance().orElseThrow());
     }
 
     /** Empty also where no trial is possible: unknown credentials, or a server that allows no further channel. */
