@@ -66,11 +66,14 @@ export function findCluster(state, hint) {
 }
 
 /**
+ * A multi-source replica is found in the cluster on the page, so that its menu acts on that cluster.
  * @param {State} state
  * @param {string} key
  */
 export function findServer(state, key) {
-    const cluster = listedClusters(state).find((candidate) => has(candidate, key));
+    const all = listedClusters(state).filter((candidate) => has(candidate, key));
+    const shown = all.length > 1 ? findCluster(state, state.route.name) : undefined;
+    const cluster = all.find((candidate) => candidate.name === shown?.name) ?? all[0];
     const server = cluster?.servers.find((candidate) => candidate.key === key);
     return cluster && server ? { cluster, server } : undefined;
 }
