@@ -31,7 +31,12 @@ final class FleetText {
         lines.add(String.join(
                 "  ",
                 "clusters " + rows.size(),
-                "servers " + rows.stream().flatMap(row -> row.servers().stream()).map(server -> server.key()).distinct().count(),
+                "servers "
+                        + rows.stream()
+                                .flatMap(row -> row.servers().stream())
+                                .map(server -> server.key())
+                                .distinct()
+                                .count(),
                 count("failing", rows, row -> row.tree().health().equals("failing"), Tone.BAD),
                 count("degraded", rows, row -> row.tree().health().equals("degraded"), Tone.WARNING),
                 count("not ready", rows, row -> row.readinessState().equals("not_ready"), Tone.WARNING),
