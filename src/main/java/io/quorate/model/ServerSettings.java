@@ -23,6 +23,9 @@ public record ServerSettings(Map<String, String> values, Map<String, String> per
     /** The name under which a variable is kept. */
     public static String currentName(String name) {
         String lower = name.toLowerCase(Locale.ROOT);
+        if (lower.equals("tx_read_only")) {
+            return "transaction_read_only";
+        }
         return lower.startsWith("gtid_")
                 ? lower
                 : lower.replace("slave", "replica").replace("master", "source");

@@ -141,12 +141,21 @@ class PremisesIT {
 
     @Tag("long")
     @EachVersion
-    void theDocumentedGrantsAnswerEveryStatement(ServerDistribution version) {
+    void theDocumentedGrantsAnswerEveryStatementAndShowSettings(ServerDistribution version) {
         try (FailoverFixture fixture = FailoverFixture.start(version, builder -> builder.replicas(2))) {
             awaitSummary(fixture, "state", "ready");
             fixture.awaitRounds(2);
 
             assertThat(summary(fixture).path("warnings")).isEmpty();
+
+            SandboxServer replica = fixture.server("replica2");
+            String variable = version.isMariaDb() ? "tx_read_only" : "transaction_read_only";
+            replica.execute("SET GLOBAL " + variable + " = 1");
+            try {
+                awaitWarning(fixture, "unsafe_setting", replica, "transaction_read_only");
+            } finally {
+                replica.execute("SET GLOBAL " + variable + " = 0");
+            }
         }
     }
 

@@ -21,6 +21,8 @@ final class SettingsReader {
             "relay_log_recovery",
             "sync_relay_log",
             "offline_mode",
+"transaction_read_only",
+"tx_read_only",
             "gtid_strict_mode",
             "replica_skip_errors",
             "slave_skip_errors",

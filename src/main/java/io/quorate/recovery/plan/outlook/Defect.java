@@ -9,6 +9,7 @@ import io.quorate.model.Topology;
 import io.quorate.recovery.plan.CandidateVerdict;
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.Stream;
 
 /** Why a cluster with a reachable primary is not ready, even if a failover would pass every gate. */
 public record Defect(String sentence, String remedy) {
@@ -45,14 +46,14 @@ public record Defect(String sentence, String remedy) {
                     "the primary " + key + " has no binary log, so its replicas receive nothing",
                     "restart " + key + " with log_bin, and rebuild its replicas"));
         }
-        return offline(primary, "the primary " + key + " refuses clients");
+        return closed(primary, "clients cannot write to the primary " + key);
     }
 
     private static Optional<Defect> ofSuccessor(InstanceKey successor, Succession succession, Outlooks.Scene scene) {
         return scene.topology()
                 .member(successor)
                 .flatMap(Member::instance)
-                .flatMap(server -> offline(server, successor + " would be promoted but would refuse clients"))
+                .flatMap(server -> closed(server, successor + " would be promoted, but clients could not write to it"))
                 .or(() -> ReplicaHealth.stalled(successor, scene.diagnoses())
                         .map(diagnosis -> new Defect(
                                 "the expected successor " + ReplicaHealth.describe(diagnosis)
@@ -69,11 +70,11 @@ public record Defect(String sentence, String remedy) {
         return healthy.isEmpty() ? "" : "; a failover may promote " + Warnings.names(healthy) + " instead";
     }
 
-    private static Optional<Defect> offline(Instance server, String effect) {
-        return server.settings().isOn("offline_mode")
-                ? Optional.of(
-                        new Defect(effect + ": offline_mode is ON", "SET GLOBAL offline_mode = OFF on " + server.key()))
-                : Optional.empty();
+    private static Optional<Defect> closed(Instance server, String effect) {
+        return Stream.of("offline_mode", "transaction_read_only")
+                .filter(server.settings()::isOn)
+                .findFirst()
+                .map(name -> new Defect(effect + ": " + name + " is ON", "set " + name + " to OFF on " + server.key()));
     }
 
     private static String why(Outlooks.Scene scene) {

@@ -107,6 +107,12 @@ final class PremiseWarnings {
         if (replica.settings().isOn("offline_mode")) {
             add(Kind.UNSAFE_SETTING, key + " has offline_mode=ON and would refuse clients after a promotion");
         }
+        if (replica.settings().isOn("transaction_read_only")) {
+            add(
+                    Kind.UNSAFE_SETTING,
+                    key + " has transaction_read_only=ON, so its applier would fail when a failover restarts it;"
+                            + " set it to OFF and use read_only instead");
+        }
         if (replica.binaryLog().canFeedReplicas()
                 && replica.semiSync().isShortOfReplicas()
                 && replica.semiSync().waitsAlone()) {

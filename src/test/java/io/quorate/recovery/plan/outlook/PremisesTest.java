@@ -45,6 +45,7 @@ class PremisesTest {
             SYNC;+ b ACK;+ c ACK server-id=2                                 | READY     | UNRECEIVED | UNSAFE_SETTING
             SYNC;+ b ACK;+ c ACK semi-sync-active semi-sync-timeout=2h       | READY     | UNRECEIVED | UNSAFE_SETTING
             ;+ b set=offline_mode:1                                          | NOT_READY | UNRECEIVED | UNSAFE_SETTING
+            ;+ b set=transaction_read_only:1                                 | NOT_READY | UNRECEIVED | UNSAFE_SETTING
             ;+ b;+ c stopped                                                 | READY     | UNRECEIVED | UNHEALTHY_REPLICA
             ;+ b persisted=read_only:OFF;+ c                                 | READY     | UNRECEIVED | PERSISTED_SETTING
             persisted=read_only:OFF;+ b;+ c                                  | READY     | UNRECEIVED | PERSISTED_SETTING
