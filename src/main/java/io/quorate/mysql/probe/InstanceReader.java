@@ -127,10 +127,15 @@ public final class InstanceReader {
                 .filter(channel -> channel.source().isValid() && !channel.name().startsWith("group_replication_"))
                 .filter(channel -> reading.rows(ProbeQuery.CREDENTIALS).stream()
                         .filter(row -> row.textOrEmpty("channel_name").equals(channel.name()))
-                        .map(row -> row.textOrEmpty("user_name"))
-                        .anyMatch(stored -> stored.isEmpty() || !stored.equals(channel.user())))
+                        .anyMatch(row -> !isUsable(row, channel)))
                 .map(ReplicationChannel::name)
                 .toList();
+    }
+
+    /** An account without password or certificate looks the same as one whose password was given to START REPLICA. */
+    private static boolean isUsable(Row stored, ReplicationChannel channel) {
+        String user = stored.textOrEmpty("user_name");
+        return !user.isEmpty() && user.equals(channel.user()) && !stored.textOrEmpty("has_secret").equals("0");
     }
 
     /** What an operation needs to know between two steps. */
