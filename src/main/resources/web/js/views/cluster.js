@@ -126,7 +126,7 @@ function evidenceList(evidence) {
 export function overview(state, items, actions) {
     const recent = [...state.recoveries.values()].sort((a, b) => b.startedAt - a.startedAt).slice(0, 10);
     const bad = items.filter((item) => item.health.word !== "ok");
-    const servers = items.reduce((sum, item) => sum + item.cluster.servers.length, 0);
+    const servers = new Set(items.flatMap((item) => item.cluster.servers.map((server) => server.key))).size;
     const readiness = readinessByCluster(actions);
     const unready = items.filter(({ cluster }) => readiness.get(cluster.name)?.state === "not_ready");
     const columns = [
