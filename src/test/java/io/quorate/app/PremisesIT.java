@@ -118,7 +118,7 @@ class PremisesIT {
                 replica.execute("SET PERSIST_ONLY read_only = 0");
                 replica.execute(
                         "STOP REPLICA",
-                        "CHANGE REPLICATION SOURCE TO SOURCE_USER = '', SOURCE_PASSWORD = ''",
+                        "CHANGE REPLICATION SOURCE TO SOURCE_PASSWORD = ''",
                         "START REPLICA USER = 'repl' PASSWORD = 'repl'");
                 awaitWarning(fixture, "replication_account", replica, "ReplicationCredentialsQuery");
                 awaitSummary(fixture, "maxLoss", "none");

@@ -135,7 +135,9 @@ public final class InstanceReader {
     /** An account without password or certificate looks the same as one whose password was given to START REPLICA. */
     private static boolean isUsable(Row stored, ReplicationChannel channel) {
         String user = stored.textOrEmpty("user_name");
-        return !user.isEmpty() && user.equals(channel.user()) && !stored.textOrEmpty("has_secret").equals("0");
+        return !user.isEmpty()
+                && user.equals(channel.user())
+                && !stored.textOrEmpty("has_secret").equals("0");
     }
 
     /** What an operation needs to know between two steps. */

@@ -23,8 +23,9 @@ public record ServerProfile(
 
     private static final String GROUP =
             "SELECT member_id, member_host, member_port, member_state%s FROM performance_schema.replication_group_members";
-    private static final String CREDENTIALS = "SELECT user_name%s, IFNULL(user_password, '') != '' OR IFNULL(ssl_cert, '') != '' AS has_secret"
-            + " FROM mysql.slave_master_info";
+    private static final String CREDENTIALS =
+            "SELECT user_name%s, IFNULL(user_password, '') != '' OR IFNULL(ssl_cert, '') != '' AS has_secret"
+                    + " FROM mysql.slave_master_info";
     private static final String NDB_NODES =
             "SELECT SUBSTRING(service_uri, 9) AS host FROM ndbinfo.processes WHERE process_name = 'mysqld'";
 

@@ -125,7 +125,8 @@ final class PremiseWarnings {
         if (replica.losesAccountOnStop(channel.name())) {
             add(
                     Kind.REPLICATION_ACCOUNT,
-                    key + " has no stored replication user and password, so it may not connect once a failover has restarted its"
+                    key
+                            + " has no stored replication user and password, so it may not connect once a failover has restarted its"
                             + " I/O thread; set ReplicationCredentialsQuery, or store the account with CHANGE"
                             + " REPLICATION SOURCE TO");
         }
