@@ -31,6 +31,7 @@ class RejoinIT {
                 replica.replication().retryEvery(Duration.ofSeconds(7));
                 SandboxTopology.awaitReplicating(replica, Duration.ofMinutes(1));
             }
+            stopWrites(fixture);
             former.kill();
             SandboxServer promoted =
                     fixture.aftermathOf(fixture.awaitRecovery()).promoted();
@@ -64,6 +65,7 @@ class RejoinIT {
                 ServerDistribution.MYSQL_8_0, builder -> builder.replicas(3), Map.of("AutomaticRejoin", "attach"))) {
             SandboxServer former = fixture.primary();
             SandboxServer lost = fixture.server("replica3");
+            stopWrites(fixture);
             lost.kill();
             former.kill();
             RecoveryRecord recovery = fixture.awaitRecovery();
@@ -249,6 +251,13 @@ class RejoinIT {
                 .untilAsserted(() -> assertThat(fixture.steps(recovery))
                         .anyMatch(step -> step.startsWith(former.key() + ": disconnect its clients: "))
                         .anyMatch(step -> step.startsWith(former.key() + " came back")));
+    }
+
+    /** A primary that is killed under load may hold a commit that no replica received, and then cannot rejoin. */
+    private static void stopWrites(FailoverFixture fixture) {
+        fixture.awaitRows(1);
+        fixture.load().stop();
+        fixture.servers().awaitCaughtUp(Duration.ofMinutes(1));
     }
 
     private static boolean isClosed(SandboxServer server) {
