@@ -50,7 +50,7 @@ enum Circumstance {
     REPLICA_LOST_ITS_TAIL(12),
     /** One replica also replicates from the primary of another cluster. */
     MULTI_SOURCE(30),
-    /** See {@link UnusualGlobals}. */
+    /** See {@link SessionDefaults}. */
     UNUSUAL_GLOBALS(25);
 
     private final int percent;

@@ -32,7 +32,7 @@ record Prediction(JsonNode summary) {
                 .contains(summary.path("maxLoss").asText());
     }
 
-    /** Whether transactions may be lost that only a filtered replica received. */
+    /** Whether transactions may be lost that only a filtered, incomplete or multi-source replica received. */
     boolean excludesFilteredReplicas() {
         return promisesNoLoss() || summary.path("maxLoss").asText().equals("unreceived_by_donors");
     }

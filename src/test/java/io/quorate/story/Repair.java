@@ -76,6 +76,7 @@ final class Repair {
             setup.setFilter(server, "");
             rebuild(server);
         } else if (!setup.isPromotable(server)) {
+            setup.setAcknowledges(server, true);
             rebuild(server);
         } else if (scene.hasLostItsTail(server)) {
             Scene.require(

@@ -61,6 +61,9 @@ final class RoundSetup {
             BinaryLogs.reset(scene, target);
         }
         choose(Circumstance.MULTI_SOURCE, replica -> replica != target).ifPresent(replica -> {
+            // MySQL's semi-sync replica plugin has one state for all channels, and corrupts those that differ.
+            replica.replication().stop();
+            setAcknowledges(replica, false);
             scene.secondSource().attach(replica);
             hasSecondChannel = true;
         });
@@ -91,8 +94,9 @@ final class RoundSetup {
     /** Restarts come before the settings that they would undo, and locks after the statements that they would block. */
     void beforeFault() {
         replica(Circumstance.PERSISTED_SETTINGS).ifPresent(this::restartWithPersistedSettings);
-        choose(Circumstance.RESTARTED_REPLICA, any -> true).ifPresent(SandboxServer::restart);
-        choose(Circumstance.REPLICA_LOST_ITS_TAIL, any -> true)
+        // A restart would enable semi-sync on the multi-source replica.
+        choose(Circumstance.RESTARTED_REPLICA, replica -> !isMultiSource(replica)).ifPresent(SandboxServer::restart);
+        choose(Circumstance.REPLICA_LOST_ITS_TAIL, replica -> !isMultiSource(replica))
                 .ifPresent(replica -> LostTail.ofReplica(scene, replica));
         awaitReplicas();
         if (plan.has(Circumstance.PURGED_LOGS) && olderCopy.isEmpty()) {
@@ -130,7 +134,7 @@ final class RoundSetup {
     void undo() {
         SandboxServer primary = scene.primary();
         if (plan.has(Circumstance.UNUSUAL_GLOBALS)) {
-            scene.servers().forEach(UnusualGlobals::reset);
+            scene.servers().forEach(SessionDefaults::reset);
         }
         replica(Circumstance.RESET_BINARY_LOGS)
                 .ifPresent(server -> Copy.of(primary, scene.transactions()).onto(server, primary, link()));
@@ -245,12 +249,16 @@ final class RoundSetup {
         } else {
             replica.execute("CHANGE REPLICATION FILTER REPLICATE_IGNORE_TABLE = (" + table + ")");
         }
-        if (Lossless.isAvailable(replica.distribution())) {
-            replica.execute(
-                    "SET GLOBAL rpl_semi_sync_" + (isMariaDb ? "slave" : "replica") + "_enabled = " + table.isEmpty());
-        }
+        setAcknowledges(replica, table.isEmpty());
         if (!table.isEmpty()) {
             replica.replication().start();
+        }
+    }
+
+    /** A replica that is no donor must not acknowledge semi-sync commits. Takes effect when its I/O thread starts. */
+    void setAcknowledges(SandboxServer replica, boolean isWanted) {
+        if (Lossless.isAvailable(replica.distribution())) {
+            replica.execute("SET GLOBAL rpl_semi_sync_" + (isMariaDb ? "slave" : "replica") + "_enabled = " + isWanted);
         }
     }
 
@@ -279,6 +287,7 @@ final class RoundSetup {
         Watchers watchers = scene.watchers();
         String path = Watchers.path(server.key());
         server.replication().reset();
+        setAcknowledges(server, false);
         olderCopy.orElseThrow().restore(server);
         scene.probeAll();
         require(
@@ -342,7 +351,7 @@ final class RoundSetup {
             enableSemiSync();
         }
         if (plan.has(Circumstance.UNUSUAL_GLOBALS)) {
-            scene.servers().forEach(UnusualGlobals::set);
+            scene.servers().forEach(SessionDefaults::set);
         }
     }
 

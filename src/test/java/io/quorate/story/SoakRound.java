@@ -282,10 +282,10 @@ final class SoakRound {
                 .findFirst();
     }
 
-    /** Every reachable replica must follow, but for a filtered one that is ahead, if readiness stated that loss. */
+    /** Every reachable replica must follow, but for one that is ahead and is no donor, if readiness stated that loss. */
     private List<SandboxServer> awaitReplicas(SandboxServer primary, Prediction prediction) {
         List<SandboxServer> servers = new ArrayList<>(scene.reachable());
-        servers.removeIf(server -> setup.isFiltered(server)
+        servers.removeIf(server -> !setup.isPromotable(server)
                 && prediction.excludesFilteredReplicas()
                 && !missingOn(primary, RollCall.of(List.of(server)).received().union(scene.received(server)))
                         .isEmpty());

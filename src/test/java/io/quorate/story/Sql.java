@@ -10,7 +10,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Stream;
 
-/** Runs the soak's own statements in sessions that {@link UnusualGlobals} does not affect. */
+/** Runs the soak's own statements in sessions that {@link SessionDefaults} does not affect. */
 final class Sql {
 
     static final String PLAIN_SESSION = "SET SESSION autocommit = 1, completion_type = 0, sql_mode = '',"

@@ -7,8 +7,11 @@ import java.util.Map;
 import java.util.function.UnaryOperator;
 import java.util.stream.Collectors;
 
-/** Global variables that a DBA may choose and that every new session inherits. */
-final class UnusualGlobals {
+/**
+ * Unusual global variables that every new session inherits. Unlike {@link io.quorate.sandbox.UnusualGlobals}, they set no
+ * timeouts, which would end the soak's own waits and locks.
+ */
+final class SessionDefaults {
 
     private static final int NO_SUCH_THREAD = 1094;
 
@@ -21,7 +24,7 @@ final class UnusualGlobals {
             "time_zone", "'+09:00'",
             "group_concat_max_len", "4");
 
-    private UnusualGlobals() {}
+    private SessionDefaults() {}
 
     /** Also disconnects the nodes, whose open sessions would keep the old values. */
     static void set(SandboxServer server) {
