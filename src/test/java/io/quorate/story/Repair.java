@@ -93,6 +93,11 @@ final class Repair {
             if (!server.replication().isRunning()) {
                 scene.watchers().command("start-replica/" + Watchers.path(server.key()));
             }
+        } else if (primary.distribution().isMariaDb() && setup.has(primary, Circumstance.RESET_BINARY_LOGS)) {
+            // A documented limit: the reset log may not prove that the primary has all of this server's transactions.
+            if (refusal("rejoin/" + servers).isPresent()) {
+                rebuild(server);
+            }
         } else if (rejoinsItself) {
             Scene.await(server + " rejoins automatically below " + primary, () -> follows(server));
         } else {
