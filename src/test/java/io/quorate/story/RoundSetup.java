@@ -95,7 +95,8 @@ final class RoundSetup {
     void beforeFault() {
         replica(Circumstance.PERSISTED_SETTINGS).ifPresent(this::restartWithPersistedSettings);
         // A restart would enable semi-sync on the multi-source replica.
-        choose(Circumstance.RESTARTED_REPLICA, replica -> !isMultiSource(replica)).ifPresent(SandboxServer::restart);
+        choose(Circumstance.RESTARTED_REPLICA, replica -> !isMultiSource(replica))
+                .ifPresent(SandboxServer::restart);
         choose(Circumstance.REPLICA_LOST_ITS_TAIL, replica -> !isMultiSource(replica))
                 .ifPresent(replica -> LostTail.ofReplica(scene, replica));
         awaitReplicas();
@@ -104,7 +105,9 @@ final class RoundSetup {
         }
         replica(Circumstance.RESTORED_FROM_OLDER_COPY).ifPresent(this::restoreWithGap);
         choose(Circumstance.FILTER, any -> true).ifPresent(replica -> setFilter(replica, Application.TABLE));
-        choose(Circumstance.ERRANT_GTID, any -> true).ifPresent(this::writeErrantTransaction);
+        // The restored server would reuse one of the GTIDs that it lost, which is not errant.
+        choose(Circumstance.ERRANT_GTID, replica -> !has(replica, Circumstance.RESTORED_FROM_OLDER_COPY))
+                .ifPresent(this::writeErrantTransaction);
         awaitReplicas();
         if (plan.has(Circumstance.RESTARTED_PRIMARY) || plan.has(Circumstance.STALE_IO_ERRORS)) {
             restartPrimary();
