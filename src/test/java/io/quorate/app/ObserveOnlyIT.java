@@ -37,7 +37,7 @@ class ObserveOnlyIT {
 
     /** Reads and session settings. Deliberately independent of the node's own filter. */
     private static final String HARMLESS =
-            "(?is)\\s*(/\\*.*?\\*/)?\\s*(SELECT|SHOW|SET (SESSION (autocommit|TRANSACTION (ISOLATION LEVEL REPEATABLE READ, )?READ ONLY)|NAMES|autocommit|character_set_results|sql_mode))\\b[^;]*;?\\s*";
+            "(?is)\\s*(/\\*.*?\\*/)?\\s*(SELECT|SHOW|SET (SESSION (autocommit|TRANSACTION (ISOLATION LEVEL REPEATABLE READ, )?READ ONLY)|NAMES|autocommit|character_set_results|sql_mode))\\b(?:[^;']++|'[^']*+')*+;?\\s*";
 
     @TempDir
     private Path folder;
