@@ -83,9 +83,7 @@ class UnstoredAccountIT {
                     assertThatThrownBy(() -> gateway.reconnectReplication("", Duration.ofSeconds(1)))
                             .hasMessageContaining("ReplicationCredentialsQuery");
                 }
-            }
-            for (SandboxServer replica : List.of(one, fixture.server("replica3"))) {
-                SandboxServer other = fixture.server("replica2");
+                SandboxServer other = fixture.server(replica.equals(one) ? "replica2" : "replica1");
                 assertThatThrownBy(() -> fixture.operator().command("relocate/" + at(replica) + "/" + at(other)))
                         .hasMessageContaining("START REPLICA USER");
             }

@@ -86,6 +86,8 @@ class SessionSetupIT {
         assertThat(unusual)
                 .usingRecursiveComparison()
                 .ignoringFields("uptime", "lag", "settings", "channels.ioState", "channels.sqlState")
+                // Parallel appliers update these some time after the commit.
+                .ignoringFields("channels.executedCoordinates", "channels.relayCoordinates", "channels.lag")
                 .isEqualTo(stock);
     }
 
