@@ -17,7 +17,7 @@ public final class DiscoveryKeys {
                     + " plus this time; at least 1.");
     public static final Key<Integer> STUCK_REPLICA_SECONDS = AREA.count("StuckReplicaSeconds", 90)
             .from(Origin.QUORATE)
-            .says("Report `StuckReplica` when a running replica with pending work makes no progress for"
+            .says("Report `StuckReplica` when a replica with pending work makes no progress for"
                     + " this long; 0 = off. The default exceeds `replica_net_timeout`, after which a replica"
                     + " reconnects automatically.");
     public static final Key<Integer> DISCOVERY_MAX_CONCURRENCY = AREA.count("DiscoveryMaxConcurrency", 300)

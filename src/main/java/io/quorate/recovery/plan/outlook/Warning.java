@@ -15,8 +15,10 @@ public record Warning(Kind kind, String sentence) {
         NO_BINARY_LOG,
         /** Fewer replicas could testify to the death of the primary than operators ask for. */
         FEW_WITNESSES,
-        /** The successor has errant GTIDs, a minority version or binlog format, or tolerated filters. */
+        /** The successor has errant GTIDs, a minority version or binlog format, tolerated filters, or a downtime. */
         LAST_RESORT,
+        /** A downtimed replica ranks after the others, and would still be promoted if it were the only candidate. */
+        DOWNTIMED_REPLICA,
         /** A filter keeps or kept rows from a replica. */
         INCOMPLETE_DATA,
         /** Errant transactions of a replica could be copied to the successor. */

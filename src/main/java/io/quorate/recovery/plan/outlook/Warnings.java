@@ -96,7 +96,8 @@ final class Warnings {
     private void addOfChoice(Succession succession, InstanceKey successor) {
         succession.candidates().stream().filter(CandidateVerdict::isChosen).forEach(chosen -> {
             if (chosen.drawbacks().contains(Drawback.BLEMISH)
-                    || chosen.drawbacks().contains(Drawback.FILTERED)) {
+                    || chosen.drawbacks().contains(Drawback.FILTERED)
+                    || chosen.drawbacks().contains(Drawback.DOWNTIMED)) {
                 add(Kind.LAST_RESORT, "as a last resort, " + chosen.describe());
             }
             // offline_mode has the same drawback, and its own warning.
@@ -108,6 +109,15 @@ final class Warnings {
                 add(Kind.SLOW_PROMOTION, "the promotion would wait for a lock; " + chosen.describe());
             }
         });
+        succession.candidates().stream()
+                .filter(other -> !other.isChosen()
+                        && !other.isBarred()
+                        && other.drawbacks().contains(Drawback.DOWNTIMED))
+                .forEach(
+                        other -> add(
+                                Kind.DOWNTIMED_REPLICA,
+                                other.key()
+                                        + " is downtimed, so it is promoted only as a last resort; to exclude it, give it the promotion rule must_not"));
         InFlightRisk inFlight = succession.inFlight();
         if (!inFlight.alternatives().isEmpty()) {
             add(

@@ -46,6 +46,8 @@ class PremisesTest {
             SYNC;+ b ACK;+ c ACK semi-sync-active semi-sync-timeout=2h       | READY     | UNRECEIVED | UNSAFE_SETTING
             ;+ b set=offline_mode:1                                          | NOT_READY | UNRECEIVED | UNSAFE_SETTING
             ;+ b set=transaction_read_only:1                                 | NOT_READY | UNRECEIVED | UNSAFE_SETTING
+            ;+ b downtime=1h;+ c                                             | READY     | UNRECEIVED | DOWNTIMED_REPLICA
+            ;+ b downtime=1h                                                 | READY     | UNRECEIVED | LAST_RESORT
             ;+ b;+ c stopped                                                 | READY     | UNRECEIVED | UNHEALTHY_REPLICA
             ;+ b persisted=read_only:OFF;+ c                                 | READY     | UNRECEIVED | PERSISTED_SETTING
             persisted=read_only:OFF;+ b;+ c                                  | READY     | UNRECEIVED | PERSISTED_SETTING
