@@ -49,6 +49,25 @@ class RowsAfterRoleChangesIT {
         }
     }
 
+    // https://jira.mariadb.org/browse/MDEV-20122
+    @Test
+    void aLocalTransactionUnderCurrentPosSkipsNoRows() {
+        try (ThreeServers s = ThreeServers.of(MARIADB_11_4, builder -> builder.with("gtid-strict-mode=OFF"))) {
+            for (SandboxServer replica : List.of(s.b, s.c)) {
+                replica.execute("STOP SLAVE", "CHANGE MASTER TO MASTER_USE_GTID = current_pos", "START SLAVE");
+            }
+            s.rows.write(s.a, 5);
+            s.rows.awaitOn(s.b, s.c);
+            s.c.execute("INSERT INTO " + WriteLoad.TABLE + " VALUES (-1)");
+            s.fixture.awaitRounds(2);
+
+            RecoveryRecord recovery = s.kill(s.a);
+
+            s.rows.write(s.fixture.aftermathOf(recovery).promoted(), 5);
+            s.rows.awaitOn(s.b, s.c);
+        }
+    }
+
     // https://jira.mariadb.org/browse/MDEV-32020
     @ParameterizedTest
     @EnumSource(names = {"MYSQL_8_0", "MARIADB_11_4"})

@@ -52,7 +52,7 @@ public final class PlanPreview {
             List<String> sql = topology.member(step.key())
                     .flatMap(Member::instance)
                     .map(server -> step.match(
-                            new StepSql(server.version(), server.channels(), source -> asTold(source, topology))))
+                            new StepSql(server.version(), GtidModes.kept(server.channels(), server.gtid().executed()), source -> asTold(source, topology))))
                     .orElse(List.of());
             lines.add(new Preview.Line(stage, step.key(), step.describe(), sql));
         }

@@ -1,5 +1,7 @@
 package io.quorate.operations.executor;
 
+import io.quorate.mysql.ReplicationStatus;
+import java.util.Set;
 import io.quorate.model.BinlogCoordinates;
 import io.quorate.model.ClusterScope;
 import io.quorate.model.ReplicationChannel;
@@ -190,8 +192,7 @@ final class StepCalls implements Step.Cases<StepCalls.Call> {
     public Call changeSource(Step.ChangeSource step) {
         return () -> {
             boolean isMariaDbGtid = step.positioning() == ReplicationChannel.Positioning.MARIADB_GTID;
-            Positioning positioning =
-                    positioning(step, isMariaDbGtid ? line.readStatus().channels() : List.of());
+Positioning positioning = positioning(step, isMariaDbGtid ? channelsKeepingMode() : Set.of());
             Optional<BinlogCoordinates> at = step.position().flatMap(readings::resolve);
             if (step.position().isPresent() && at.isEmpty()) {
                 return notRead(step.position().get());
@@ -201,6 +202,11 @@ final class StepCalls implements Step.Cases<StepCalls.Call> {
             at.filter(place -> isShown(step)).ifPresent(place -> noteSame(step, place));
             return Optional.empty();
         };
+    }
+
+    private Set<String> channelsKeepingMode() throws ServerException {
+        ReplicationStatus status = line.readStatus();
+        return GtidModes.kept(status.channels(), status.executed());
     }
 
     /** A place that was found, not one that somebody vouched for. */
@@ -218,15 +224,9 @@ final class StepCalls implements Step.Cases<StepCalls.Call> {
                         before.source().reattached(), before.executedCoordinates(), step.source(), place));
     }
 
-    /**
-     * A MariaDB channel that uses GTIDs keeps its mode: with {@code current_pos}, {@code gtid_slave_pos} may be far behind
-     * what the server has applied.
-     */
-    static Positioning positioning(Step.ChangeSource step, List<ReplicationChannel> channels) {
-        boolean keepsMode = step.positioning() == ReplicationChannel.Positioning.MARIADB_GTID
-                && channels.stream()
-                        .filter(channel -> channel.source().reattached().isValid())
-                        .anyMatch(channel -> channel.name().equals(step.channel()) && channel.usesGtid());
+    /** @param keepingMode from {@link GtidModes#kept} */
+    static Positioning positioning(Step.ChangeSource step, Set<String> keepingMode) {
+        boolean keepsMode = step.positioning() == ReplicationChannel.Positioning.MARIADB_GTID && keepingMode.contains(step.channel());
         if (step.isReceiverOnly() || keepsMode) {
             return Positioning.UNCHANGED;
         }

@@ -1,5 +1,6 @@
 package io.quorate.operations.executor;
 
+import java.util.Set;
 import io.quorate.model.BinlogCoordinates;
 import io.quorate.model.InstanceKey;
 import io.quorate.model.ReplicationChannel;
@@ -24,13 +25,13 @@ final class StepSql implements Step.Cases<List<String>> {
     private static final long LATER = Long.MAX_VALUE;
 
     private final Statements sql;
-    private final List<ReplicationChannel> channels;
+    private final Set<String> keepingMode;
     private final UnaryOperator<InstanceKey> names;
 
     /** @param names by which replicas are told of their sources */
-    StepSql(ServerVersion version, List<ReplicationChannel> channels, UnaryOperator<InstanceKey> names) {
+    StepSql(ServerVersion version, Set<String> keepingMode, UnaryOperator<InstanceKey> names) {
         this.sql = Statements.of(version);
-        this.channels = channels;
+        this.keepingMode = keepingMode;
         this.names = names;
     }
 
@@ -85,7 +86,7 @@ final class StepSql implements Step.Cases<List<String>> {
     public List<String> changeSource(Step.ChangeSource step) {
         SourceChange change = new SourceChange(
                 names.apply(step.source()),
-                StepCalls.positioning(step, channels),
+                StepCalls.positioning(step, keepingMode),
                 step.position().map(StepSql::place));
         return List.of(legible(sql.changeSource(step.channel(), change)));
     }

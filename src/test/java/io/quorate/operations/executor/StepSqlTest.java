@@ -9,6 +9,7 @@ import io.quorate.operations.plan.ServerAction;
 import io.quorate.operations.plan.Step;
 import java.time.Duration;
 import java.util.List;
+import java.util.Set;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
@@ -17,7 +18,7 @@ class StepSqlTest {
     private static final InstanceKey SERVER = new InstanceKey("db1", 3306);
 
     private static List<String> dryRun(String version, Step step) {
-        return step.match(new StepSql(ServerVersion.parse(version, ""), List.of(), source -> source));
+        return step.match(new StepSql(ServerVersion.parse(version, ""), Set.of(), source -> source));
     }
 
     @ParameterizedTest

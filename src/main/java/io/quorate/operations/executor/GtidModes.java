@@ -1,0 +1,34 @@
+package io.quorate.operations.executor;
+
+import io.quorate.model.ReplicationChannel;
+import io.quorate.model.gtid.GtidSet;
+import io.quorate.model.gtid.MariaDbGtidSet;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Collectors;
+
+/** Decides whether a MariaDB channel keeps its {@code MASTER_USE_GTID} when it gets a new source, or uses {@code slave_pos}. */
+final class GtidModes {
+
+    private GtidModes() {}
+
+    /**
+     * The names of the channels that keep their mode. With {@code current_pos}, {@code gtid_slave_pos} may be far behind what
+     * the server has applied. After a local transaction, however, {@code current_pos} names a GTID that no source has.
+     */
+    static Set<String> kept(List<ReplicationChannel> channels, Optional<GtidSet> executed) {
+        return channels.stream()
+                .filter(channel -> channel.source().reattached().isValid() && channel.usesGtid())
+                .filter(channel -> !endsWithLocalTransaction(channel, executed))
+                .map(ReplicationChannel::name)
+                .collect(Collectors.toSet());
+    }
+
+    private static boolean endsWithLocalTransaction(ReplicationChannel channel, Optional<GtidSet> executed) {
+        return executed.orElse(null) instanceof MariaDbGtidSet own
+                && channel.retrievedGtids().orElse(null) instanceof MariaDbGtidSet received
+                && own.position().heads().stream()
+                        .anyMatch(last -> received.domainIds().contains(last.domain()) && !received.contains(last));
+    }
+}
