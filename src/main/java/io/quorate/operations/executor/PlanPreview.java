@@ -51,8 +51,10 @@ public final class PlanPreview {
         for (Step step : strand.steps()) {
             List<String> sql = topology.member(step.key())
                     .flatMap(Member::instance)
-                    .map(server -> step.match(
-                            new StepSql(server.version(), GtidModes.kept(server.channels(), server.gtid().executed()), source -> asTold(source, topology))))
+                    .map(server -> step.match(new StepSql(
+                            server.version(),
+                            GtidModes.kept(server.channels(), server.gtid().executed()),
+                            source -> asTold(source, topology))))
                     .orElse(List.of());
             lines.add(new Preview.Line(stage, step.key(), step.describe(), sql));
         }

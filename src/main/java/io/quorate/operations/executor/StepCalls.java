@@ -1,13 +1,12 @@
 package io.quorate.operations.executor;
 
-import io.quorate.mysql.ReplicationStatus;
-import java.util.Set;
 import io.quorate.model.BinlogCoordinates;
 import io.quorate.model.ClusterScope;
 import io.quorate.model.ReplicationChannel;
 import io.quorate.model.gtid.GtidSet;
 import io.quorate.mysql.ChannelSettings;
 import io.quorate.mysql.ReplicationCredentials;
+import io.quorate.mysql.ReplicationStatus;
 import io.quorate.mysql.ReplicationThreads;
 import io.quorate.mysql.ServerGateway;
 import io.quorate.mysql.SourceChange;
@@ -20,8 +19,8 @@ import io.quorate.operations.plan.Step;
 import io.quorate.operations.pseudogtid.Correlation;
 import io.quorate.operations.pseudogtid.LogServer;
 import java.time.Duration;
-import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.Executor;
 import java.util.function.Supplier;
 
@@ -192,7 +191,7 @@ final class StepCalls implements Step.Cases<StepCalls.Call> {
     public Call changeSource(Step.ChangeSource step) {
         return () -> {
             boolean isMariaDbGtid = step.positioning() == ReplicationChannel.Positioning.MARIADB_GTID;
-Positioning positioning = positioning(step, isMariaDbGtid ? channelsKeepingMode() : Set.of());
+            Positioning positioning = positioning(step, isMariaDbGtid ? channelsKeepingMode() : Set.of());
             Optional<BinlogCoordinates> at = step.position().flatMap(readings::resolve);
             if (step.position().isPresent() && at.isEmpty()) {
                 return notRead(step.position().get());
@@ -226,7 +225,8 @@ Positioning positioning = positioning(step, isMariaDbGtid ? channelsKeepingMode(
 
     /** @param keepingMode from {@link GtidModes#kept} */
     static Positioning positioning(Step.ChangeSource step, Set<String> keepingMode) {
-        boolean keepsMode = step.positioning() == ReplicationChannel.Positioning.MARIADB_GTID && keepingMode.contains(step.channel());
+        boolean keepsMode = step.positioning() == ReplicationChannel.Positioning.MARIADB_GTID
+                && keepingMode.contains(step.channel());
         if (step.isReceiverOnly() || keepsMode) {
             return Positioning.UNCHANGED;
         }

@@ -1,9 +1,7 @@
 package io.quorate.operations.executor;
 
-import java.util.Set;
 import io.quorate.model.BinlogCoordinates;
 import io.quorate.model.InstanceKey;
-import io.quorate.model.ReplicationChannel;
 import io.quorate.model.Secret;
 import io.quorate.model.ServerVersion;
 import io.quorate.mysql.ReplicationCredentials;
@@ -16,6 +14,7 @@ import io.quorate.operations.plan.Step;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.function.UnaryOperator;
 
 /** The statements that a step sends to a server of some version, for people to read; no statement holds a secret. */

@@ -7,6 +7,7 @@ import io.quorate.model.InstanceKey;
 import io.quorate.model.Member;
 import io.quorate.model.Observation;
 import io.quorate.model.ReplicationChannel;
+import io.quorate.model.ReplicationGaps;
 import io.quorate.model.Topology;
 import io.quorate.model.gtid.GtidSet;
 import java.time.Duration;
@@ -23,7 +24,7 @@ public final class ProbeSkew {
 
     private ProbeSkew() {}
 
-    /** The topology as if the source and its connected replicas had been probed at one moment. */
+    /** The topology as if the source and its connected replicas had been probed at one moment. Gaps stay. */
     public static Topology removed(Topology topology, InstanceKey source) {
         return topology.member(source)
                 .filter(Member::isLastCheckValid)
@@ -31,7 +32,10 @@ public final class ProbeSkew {
                         .map(newest -> Topology.of(
                                 topology.name(),
                                 topology.members().stream()
-                                        .map(member -> advanced(member, live, newest))
+                                        .map(member -> ReplicationGaps.of(member, topology)
+                                                        .isPresent()
+                                                ? member.observation()
+                                                : advanced(member, live, newest))
                                         .toList(),
                                 key -> topology.member(key)
                                         .map(Member::annotations)

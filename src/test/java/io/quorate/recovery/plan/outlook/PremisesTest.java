@@ -92,6 +92,16 @@ class PremisesTest {
     }
 
     @Test
+    void aReplicaWithAGapIsNotTakenForOneThatWasProbedEarlier() {
+        Readiness readiness = Readiness.of(
+                Scenes.of(drawing("gtid=1-40;+ b rule=prefer gtid=1-7,9-40;+ c gtid=1-40"), Scenes.EVERYWHERE));
+
+        assertThat(readiness.state()).as(readiness.sentence()).isEqualTo(Readiness.State.READY);
+        assertThat(readiness.head().flatMap(head -> head.succession().successor()))
+                .contains(key("c"));
+    }
+
+    @Test
     void startingReadOnlyIsIntendedWhereQuorateMakesThePrimaryWritable() {
         Outlooks outlooks = Scenes.of(
                 drawing("persisted=read_only:ON;+ b;+ c"),
