@@ -140,6 +140,7 @@ class GroupLifeTest {
             nodes.addresses().forEach(address -> nodes.start(address, s -> marked(s)));
             Nodes.propose(nodes.leader(), "one");
             String address = nodes.follower().settings().address();
+            Nodes.until("it is admitted", () -> isVoter(nodes, address));
             Object life = incarnation(nodes, address);
             nodes.stop(address);
             Path backup = folder.resolve("backup.db");
