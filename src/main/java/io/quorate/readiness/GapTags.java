@@ -65,10 +65,17 @@ final class GapTags {
     private Optional<ReplicationGap> confirmed(Member member, Topology topology, Map<InstanceKey, Sighting> seen) {
         Optional<ReplicationGap> gap =
                 ReplicationGaps.observed(member, topology).filter(ReplicationGap::isPermanent);
-        if (gap.isEmpty() || gap.get().kind() == ReplicationGap.Kind.OWN_SERVER_ID) {
+        Sighting before = sightings.get(member.key());
+        if (gap.isEmpty()) {
+            // While the source writes, each of its probes hides the gap until the replica's next one.
+            if (before != null && !before.gap().isFilledOn(member.instance().orElseThrow())) {
+                seen.put(member.key(), before);
+            }
             return gap;
         }
-        Sighting before = sightings.get(member.key());
+        if (gap.get().kind() == ReplicationGap.Kind.OWN_SERVER_ID) {
+            return gap;
+        }
         Sighting now = new Sighting(gap.get(), member.observation().lastSeen());
         seen.put(member.key(), now);
         return gap.filter(found -> before != null

@@ -31,6 +31,24 @@ class GapTagsTest {
     }
 
     @Test
+    void probesThatCannotShowTheHoleDoNotKeepItFromBeingTagged() {
+        round("p gtid=1-40\n+ r gtid=1-7,30-40");
+
+        assertThat(round("p gtid=1-40\n+ r stopped gtid=1-7,30-40")).isEmpty();
+        assertThat(round("p gtid=1-40\n+ r gtid=1-7,30-40 seen=0s"))
+                .singleElement()
+                .isInstanceOf(NoteChange.PutTag.class);
+    }
+
+    @Test
+    void aHoleThatWasFilledIsForgotten() {
+        round("p gtid=1-40\n+ r gtid=1-7,30-40");
+        round("p gtid=1-40\n+ r gtid=1-40");
+
+        assertThat(round("p gtid=1-40\n+ r gtid=1-7,30-40 seen=0s")).isEmpty();
+    }
+
+    @Test
     void ownEventsAreTaggedBeforeTheyAreSkipped() {
         assertThat(round(PRIMARY + "+ r stopped gtid=0-2-7")).containsExactly(put("gap 0-2-37"));
     }

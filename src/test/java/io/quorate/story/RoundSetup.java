@@ -301,9 +301,9 @@ final class RoundSetup {
         server.replication().replaceChannel(scene.primary(), link());
         watchers.command("register-candidate/" + path + "/prefer");
         scene.awaitWrite(scene.primary());
-        Scene.await("the gap of " + server + " is diagnosed", () -> {
+        Scene.await("the gap of " + server + " is diagnosed and tagged", () -> {
             scene.probeAll();
-            return watchers.isDiagnosed(server.key());
+            return watchers.isDiagnosed(server.key()) && watchers.isTagged(server.key(), "incomplete-data");
         });
     }
 

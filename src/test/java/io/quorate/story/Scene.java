@@ -20,6 +20,7 @@ import java.util.concurrent.locks.LockSupport;
 import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -262,9 +263,10 @@ final class Scene implements AutoCloseable {
         replicas.forEach(replica -> SandboxTopology.awaitCaughtUp(replica, primary, PATIENCE.dividedBy(2)));
     }
 
-    /** Has the leader probe every server now, which saves waiting for its next poll. */
+    /** Has the leader probe the primary and then every replica now, which saves waiting for its next poll. */
     void probeAll() {
-        servers().forEach(server -> await("the leader can probe " + server, () -> watchers.probe(server.key())));
+        Stream.concat(Stream.of(primary), replicas().stream())
+                .forEach(server -> await("the leader can probe " + server, () -> watchers.probe(server.key())));
     }
 
     void awaitAllWell() {

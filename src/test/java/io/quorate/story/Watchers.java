@@ -151,6 +151,12 @@ final class Watchers implements AutoCloseable {
                 .anyMatch(diagnosis -> diagnosis.path("server").asText().equals(server.toString()));
     }
 
+    boolean isTagged(InstanceKey server, String tag) {
+        return read(group.leader(), "tags/" + path(server)).stream()
+                .flatMap(Watchers::all)
+                .anyMatch(entry -> entry.asText().startsWith(tag + "="));
+    }
+
     boolean areRecoveriesOver() {
         return fleet().filter(fleet ->
                         fleet.path("recoveries").findValues("endedAt").stream().noneMatch(JsonNode::isNull))
