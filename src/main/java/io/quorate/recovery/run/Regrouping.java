@@ -6,6 +6,7 @@ import io.quorate.model.InstanceKey;
 import io.quorate.model.Member;
 import io.quorate.model.PrimaryRole;
 import io.quorate.model.RecoveryRecord;
+import io.quorate.model.Topology;
 import io.quorate.operations.executor.ServerStepsReport;
 import io.quorate.operations.plan.EventHandover;
 import io.quorate.operations.plan.Plan;
@@ -56,6 +57,14 @@ final class Regrouping {
         OldPrimary.close(place.with(), plan.fencing(), place.tenure(), place::record);
         plan.lossNotes().forEach(progress::error);
         RestartedReplicas.of(failure).warnings().forEach(progress::error);
+        if (dropsSemiSync(failure, plan)) {
+            String warning =
+                    successor + " commits without semi-sync, because it lacks the plugin or too few acknowledging"
+                            + " replicas follow it; once that is resolved, run: quorate-client enable-semi-sync-master "
+                            + successor;
+            progress.error(warning);
+            place.record(warning);
+        }
         progress.without(plan.loss());
         plan.lost().forEach(progress::lose);
         RecoveryServices with = place.with();
@@ -76,6 +85,28 @@ final class Regrouping {
                             (at, reasons) ->
                                     new Repaired(succeeded(failure, plan, at).failing(reasons), fenced)));
         });
+    }
+
+    /** After a leader change the plan does not show whether the promotion has enabled semi-sync. */
+    private boolean dropsSemiSync(PrimaryFailure failure, RecoveryPlan plan) {
+        Topology before = failure.topology();
+        return place.policy().promotion().isApplied()
+                && place.assignment().inherited().isEmpty()
+                && before.member(failure.failed())
+                        .flatMap(PrimaryRole::intended)
+                        .filter(old -> old.semiSync().sourceEnabled())
+                        .isPresent()
+                && before.member(plan.successor())
+                        .flatMap(Member::instance)
+                        .filter(next -> !next.semiSync().sourceEnabled())
+                        .isPresent()
+                && !enablesSemiSync(plan);
+    }
+
+    private static boolean enablesSemiSync(RecoveryPlan plan) {
+        return strands(plan.promotion())
+                .flatMap(strand -> strand.steps().stream())
+                .anyMatch(Step.SetSemiSync.class::isInstance);
     }
 
     private CompletionStage<Void> enableEvents(PrimaryFailure failure, InstanceKey successor) {
@@ -177,9 +208,7 @@ final class Regrouping {
                         .map(instance -> instance.semiSync().sourceEnabled())
                         .orElse(true)
                 || place.assignment().inherited().isPresent()
-                || strands(plan.promotion())
-                        .flatMap(strand -> strand.steps().stream())
-                        .anyMatch(Step.SetSemiSync.class::isInstance);
+                || enablesSemiSync(plan);
         boolean expectsReplicas = moved.report().strands().stream()
                         .anyMatch(strand -> strand.hasDone(Step.StartReplication.class))
                 || moved.deferred().keySet().stream().anyMatch(place.with().work()::isMoving);

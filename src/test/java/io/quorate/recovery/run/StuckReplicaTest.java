@@ -286,8 +286,10 @@ class StuckReplicaTest {
                 + db3 stopped semi-sync-replica gtid=1-900
                 """);
 
-        assertThat(result(incident.recover()).successor()).contains(key("db2"));
+        RecoveryRecord.Result result = result(incident.recover());
 
+        assertThat(result.successor()).contains(key("db2"));
+        assertThat(result.errors()).anyMatch(error -> error.contains("enable-semi-sync-master"));
         assertThat(server("db2").calls()).doesNotContain("setSemiSyncSource true");
     }
 
