@@ -2,6 +2,7 @@ package io.quorate.story;
 
 import io.quorate.cluster.ClusterNode;
 import io.quorate.sandbox.SandboxServer;
+import io.quorate.sandbox.ServerDistribution;
 import java.util.List;
 import java.util.Optional;
 
@@ -91,7 +92,7 @@ final class Repair {
         } else if (follows(server)) {
             // A replica that hung while it was moved may have its new source and stopped threads.
             if (!server.replication().isRunning()) {
-                scene.watchers().command("start-replica/" + Watchers.path(server.key()));
+                start(server);
             }
         } else if (primary.distribution().isMariaDb() && setup.has(primary, Circumstance.RESET_BINARY_LOGS)) {
             // A documented limit: the reset log may not prove that the primary has all of this server's transactions.
@@ -116,6 +117,21 @@ final class Repair {
 
     private boolean follows(SandboxServer server) {
         return server.replication().source().equals(Optional.of(primary.key()));
+    }
+
+    /**
+     * MySQL 5.7 cannot recover its relay log if it was killed between a change of source and the first event from there. Its
+     * channel then fails with error 1872 until it is reset.
+     */
+    private void start(SandboxServer replica) {
+        Optional<String> refusal = refusal("start-replica/" + Watchers.path(replica.key()));
+        if (refusal.isPresent()) {
+            Scene.require(
+                    replica.distribution() == ServerDistribution.MYSQL_5_7
+                            && refusal.get().contains("error 1872"),
+                    refusal.get());
+            rebuild(replica);
+        }
     }
 
     private void rebuild(SandboxServer server) {
