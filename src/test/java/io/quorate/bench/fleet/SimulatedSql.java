@@ -105,6 +105,8 @@ Source_public_key_path Get_Source_public_key Network_Namespace
                                 replica.variable("server_id"),
                                 replica.key.host(),
                                 Integer.toString(replica.key.port())));
+            case "SHOW BINLOG EVENTS IN 'binlog.000001' LIMIT 3" ->
+                row(List.of("Event_type", "Info"), "Previous_gtids", "");
             case "SHOW GRANTS" ->
                 row(
                         List.of("Grants"),
