@@ -9,12 +9,13 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.locks.LockSupport;
 
-/** Asks every node for {@code leader-check} each ten milliseconds until closed. */
+/** Asks every node for {@code leader-check} at a fixed interval until closed. */
 final class LeaderWatch implements AutoCloseable {
 
     private static final Duration PERIOD = Duration.ofMillis(10);
     private static final Duration LONGEST_ANSWER = Duration.ofSeconds(3);
 
+    private final Duration period;
     private final List<Asker> askers;
     private volatile boolean over;
 
@@ -35,7 +36,7 @@ final class LeaderWatch implements AutoCloseable {
                     long call = System.nanoTime();
                     boolean yes = saysYes(http);
                     answers.add(new Said(node.number(), call, System.nanoTime(), yes));
-                    LockSupport.parkNanos(call + PERIOD.toNanos() - System.nanoTime());
+                    LockSupport.parkNanos(call + period.toNanos() - System.nanoTime());
                 }
             }
         }
@@ -50,6 +51,12 @@ final class LeaderWatch implements AutoCloseable {
     }
 
     LeaderWatch(NodeGroup group) {
+        this(group, PERIOD);
+    }
+
+    /** @param period must be too short for leadership to move away and back */
+    LeaderWatch(NodeGroup group, Duration period) {
+        this.period = period;
         this.askers = group.nodes().stream().map(Asker::new).toList();
         askers.forEach(Thread::start);
     }

@@ -2,14 +2,18 @@ package io.quorate.cluster;
 
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.stream.IntStream;
 
 /**
  * Places that are network namespaces, each with two links: one to a bridge over which nodes talk to each other, one to a
  * bridge at which this process and all clients are. Cutting the first leaves a node with its clients, but without its
  * peers. What is cut vanishes silently: no connection is reset, no link goes down.
+ *
+ * <p>Firewall rules and resets apply only inside the namespaces. Public methods count nodes from 0.
  *
  * <p>All names carry this process's id; what a process that died left behind is removed by the next one.
  */
@@ -19,9 +23,17 @@ public final class NamespaceNetwork implements Network {
     private static final int HTTP_PORT = 3000;
     private static final int RAFT_PORT = 10008;
 
+    /** A node's addresses are this far apart, so their low bits identify the node in firewall rules. */
+    private static final int ADDRESS_STEP = 8;
+
+    private static final int ADDRESSES_PER_NODE = 15;
+    private static final String TABLE = "inet faults";
+
     private final String name = "q" + ProcessHandle.current().pid();
     private final String subnet = subnet();
     private final List<Place> places;
+    private final int[] moves = new int[ADDRESS_STEP];
+    private final Set<Integer> withRules = new HashSet<>();
     private final Thread hook = new Thread(this::remove, "remove-namespaces");
 
     private NamespaceNetwork(int size) {
@@ -38,6 +50,19 @@ public final class NamespaceNetwork implements Network {
         }
         Commands.run("ip", "netns", "del", probe);
         return Optional.empty();
+    }
+
+    /** Why the firewall rules and {@link #resetConnections} cannot be used on this machine; empty if they can. */
+    static Optional<String> firewallUnavailable() {
+        return unavailable().or(() -> {
+            if (!Commands.succeeds("nft", "--version")) {
+                return Optional.of("nftables is not installed");
+            }
+            String rules = "add table inet t; add chain inet t c; add rule inet t c reject with tcp reset";
+            return Commands.succeeds("unshare", "--net", "nft", rules)
+                    ? Optional.empty()
+                    : Optional.of("nftables rules are not allowed here");
+        });
     }
 
     /** Makes it: no two at a time in one process. */
@@ -60,7 +85,7 @@ public final class NamespaceNetwork implements Network {
     }
 
     private String inner(int node) {
-        return subnet + "." + node;
+        return subnet + "." + (node + ADDRESS_STEP * (moves[node] % ADDRESSES_PER_NODE));
     }
 
     private String outer(int node) {
@@ -97,7 +122,7 @@ public final class NamespaceNetwork implements Network {
             Commands.run("ip", "link", "add", bridge, "type", "bridge");
             Commands.run("ip", "link", "set", bridge, "up");
         }
-        Commands.run("ip", "addr", "add", subnet + ".254/25", "dev", clientsBridge());
+        Commands.run("ip", "addr", "add", hostAddress() + "/25", "dev", clientsBridge());
         for (int node = 1; node <= places.size(); node++) {
             Commands.run("ip", "netns", "add", namespace(node));
             inside(node, "link", "set", "lo", "up");
@@ -132,8 +157,79 @@ public final class NamespaceNetwork implements Network {
         inside(from + 1, "neigh", "replace", inner(to + 1), "lladdr", NOBODY, "dev", "eth0", "nud", "permanent");
     }
 
-    /** Undoes all cuts. */
+    /** This process's address, at which all nodes reach the servers that a test binds to it. */
+    String hostAddress() {
+        return subnet + ".254";
+    }
+
+    /** The node's current address for its peers; {@link #places} keeps the first one. */
+    String address(int node) {
+        return inner(node + 1);
+    }
+
+    /**
+     * Gives the node a new address for its peers, and returns it. The old address goes silent: a process that is killed
+     * after this call cannot close its connections, as when a pod's host is lost.
+     */
+    String changeAddress(int node) {
+        inside(node + 1, "addr", "del", address(node) + "/25", "dev", "eth0");
+        moves[node + 1]++;
+        inside(node + 1, "addr", "add", address(node) + "/25", "dev", "eth0");
+        return address(node);
+    }
+
+    /** Silently drops the packets from one node to another, also after either changes its address. */
+    void drop(int from, int to) {
+        addRule(to, "input", packetsOf(from) + " drop");
+    }
+
+    /** Answers every TCP packet from one node to another with a reset, as a firewall that lost its state does. */
+    void reject(int from, int to) {
+        addRule(to, "input", packetsOf(from) + " meta l4proto tcp reject with tcp reset");
+    }
+
+    /** Silently drops the node's traffic with servers at {@link #hostAddress}. Its HTTP port stays reachable. */
+    void dropServerTraffic(int node) {
+        addRule(node, "input", "iifname eth1 tcp dport != " + HTTP_PORT + " drop");
+        addRule(node, "output", "oifname eth1 tcp sport != " + HTTP_PORT + " drop");
+    }
+
+    /** Aborts the node's connections with its peers, in both directions; returns how many there were. */
+    long resetConnections(int node) {
+        return execute(node, "ss", "--kill", "-tnH", "state", "established", "dst", subnet + ".0/25")
+                .lines()
+                .filter(line -> line.contains(subnet))
+                .count();
+    }
+
+    private static String packetsOf(int node) {
+        return "iifname eth0 ip saddr & 0.0.0." + (ADDRESS_STEP - 1) + " == 0.0.0." + (node + 1);
+    }
+
+    private void addRule(int node, String hook, String rule) {
+        withRules.add(node);
+        execute(
+                node,
+                "nft",
+                "add table %1$s; add chain %1$s %2$s { type filter hook %2$s priority 0; }; add rule %1$s %2$s %3$s"
+                        .formatted(TABLE, hook, rule));
+    }
+
+    private String execute(int node, String... command) {
+        List<String> whole = new ArrayList<>(places.get(node).prefix());
+        whole.addAll(Arrays.asList(command));
+        return Commands.run(whole.toArray(String[]::new));
+    }
+
+    /** Removes the firewall rules of all nodes. */
+    void removeRules() {
+        withRules.forEach(node -> execute(node, "nft", "delete table " + TABLE));
+        withRules.clear();
+    }
+
+    /** Undoes all cuts and firewall rules. */
     public void heal() {
+        removeRules();
         for (int node = 1; node <= places.size(); node++) {
             Commands.run("ip", "link", "set", innerPort(node), "master", bridge());
             inside(node, "neigh", "flush", "dev", "eth0", "nud", "permanent");

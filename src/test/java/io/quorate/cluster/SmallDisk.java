@@ -6,13 +6,15 @@ import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Optional;
+import org.jspecify.annotations.Nullable;
 
-/** A file system of its own, which can be filled up. */
+/** A file system of its own, which can be filled up and, if it is on a loop device, frozen. */
 final class SmallDisk implements AutoCloseable {
 
     private final Path folder;
     private final Path ballast;
     private final Thread hook = new Thread(this::unmount, "unmount");
+    private @Nullable Process freezer;
 
     private SmallDisk(Path folder) {
         this.folder = folder;
@@ -41,6 +43,82 @@ final class SmallDisk implements AutoCloseable {
         }
     }
 
+    /** Why {@link #mountFreezable} or {@link #freeze} cannot be used on this machine; empty if they can. */
+    static Optional<String> freezingUnavailable() {
+        if (!Commands.succeeds("mkfs.ext4", "-V")) {
+            return Optional.of("e2fsprogs is not installed");
+        }
+        try (SmallDisk disk = mountFreezable(8)) {
+            disk.freeze();
+            return Optional.empty();
+        } catch (IllegalStateException | UncheckedIOException e) {
+            return Optional.of("freezing a loop file system is not allowed here: " + e.getMessage());
+        }
+    }
+
+    /** An ext4 file system on a loop device. Its syncs do not reach the machine's disk. */
+    static SmallDisk mountFreezable(int megabytes) {
+        try {
+            Path image = Files.createTempFile("quorate-disk", ".img");
+            SmallDisk disk = new SmallDisk(Files.createTempDirectory("quorate-disk"));
+            Runtime.getRuntime().addShutdownHook(disk.hook);
+            try {
+                Commands.run("mkfs.ext4", "-qF", "-b4096", "-m0", "-O^has_journal", image.toString(), megabytes + "m");
+                Commands.run("mount", "-o", "loop,noatime,nobarrier", image.toString(), disk.folder.toString());
+                return disk;
+            } catch (IllegalStateException | UncheckedIOException e) {
+                disk.close();
+                throw e;
+            } finally {
+                // The loop device keeps the file until the unmount.
+                Files.delete(image);
+            }
+        } catch (IOException e) {
+            throw new UncheckedIOException("no file for a disk: " + e.getMessage(), e);
+        }
+    }
+
+    /**
+     * Blocks every write until {@link #thaw}. A process that is blocked there cannot end, not even by SIGKILL. The shell
+     * that freezes the disk also thaws it when its input ends, so a killed test leaves nothing frozen.
+     */
+    synchronized void freeze() {
+        if (freezer != null) {
+            throw new IllegalStateException(folder + " is already frozen");
+        }
+        // fsfreeze on a plain folder would freeze the file system that contains it.
+        String script = "trap '' HUP INT TERM PIPE; mountpoint -q \"$0\" && fsfreeze -f \"$0\" || exit 1;"
+                + " echo; read -r line; fsfreeze -u \"$0\"";
+        try {
+            Process shell = new ProcessBuilder("sh", "-c", script, folder.toString())
+                    .redirectError(ProcessBuilder.Redirect.INHERIT)
+                    .start();
+            if (shell.getInputStream().read() < 0) {
+                throw new IllegalStateException("fsfreeze failed on " + folder);
+            }
+            freezer = shell;
+        } catch (IOException e) {
+            throw new UncheckedIOException(folder + " cannot be frozen: " + e.getMessage(), e);
+        }
+    }
+
+    /** Does nothing if the disk is not frozen. */
+    synchronized void thaw() {
+        Process shell = freezer;
+        if (shell == null) {
+            return;
+        }
+        freezer = null;
+        try {
+            shell.getOutputStream().close();
+        } catch (IOException e) {
+            throw new UncheckedIOException(folder + " cannot be thawed: " + e.getMessage(), e);
+        }
+        if (shell.onExit().join().exitValue() != 0) {
+            throw new IllegalStateException("fsfreeze -u failed on " + folder);
+        }
+    }
+
     Path folder() {
         return folder;
     }
@@ -66,6 +144,7 @@ final class SmallDisk implements AutoCloseable {
     }
 
     private void unmount() {
+        thaw();
         Commands.succeeds("umount", "-l", folder.toString());
         Folders.delete(folder);
     }

@@ -1,0 +1,84 @@
+package io.quorate.cluster;
+
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
+import java.time.Duration;
+import java.util.List;
+import java.util.Locale;
+import java.util.Optional;
+import java.util.stream.Stream;
+
+/** The wall clock of the processes that are started with {@link #prefix}, set by libfaketime. Their monotonic clock is real. */
+final class FakeClock implements AutoCloseable {
+
+    private static final Optional<Path> LIBRARY = Stream.of("x86_64", "aarch64")
+            .map(machine -> Path.of("/usr/lib", machine + "-linux-gnu", "faketime", "libfaketimeMT.so.1"))
+            .filter(Files::exists)
+            .findFirst();
+
+    private final Path file;
+    private final Path processIds;
+    private Duration offset = Duration.ZERO;
+
+    /** @param file is created, with a few more files next to it */
+    FakeClock(Path file) {
+        this.file = file;
+        this.processIds = file.resolveSibling(file.getFileName() + ".pids");
+        set(Duration.ZERO);
+    }
+
+    static Optional<String> unavailable() {
+        return LIBRARY.isPresent() ? Optional.empty() : Optional.of("libfaketime is not installed");
+    }
+
+    /** Goes before a command, which keeps the process ID. */
+    List<String> prefix() {
+        return List.of(
+                "sh",
+                "-c",
+                "echo $$ >>\"$0\"; exec env \"$@\"",
+                processIds.toString(),
+                "LD_PRELOAD=" + LIBRARY.orElseThrow(),
+                "FAKETIME_TIMESTAMP_FILE=" + file,
+                "FAKETIME_CACHE_DURATION=1",
+                "FAKETIME_DONT_FAKE_MONOTONIC=1",
+                // With that workaround, every timed wait of a JVM returns at once.
+                "FAKETIME_FORCE_MONOTONIC_FIX=0",
+                "NO_FAKE_STAT=1");
+    }
+
+    Duration offset() {
+        return offset;
+    }
+
+    /** Sets the difference from the real time. Running processes follow within two seconds. */
+    void set(Duration newOffset) {
+        offset = newOffset;
+        try {
+            Path next = Files.writeString(
+                    file.resolveSibling(file.getFileName() + ".new"),
+                    String.format(Locale.ROOT, "%+d%n", newOffset.toSeconds()));
+            Files.move(next, file, StandardCopyOption.ATOMIC_MOVE);
+        } catch (IOException e) {
+            throw new UncheckedIOException(file + " cannot be written: " + e.getMessage(), e);
+        }
+    }
+
+    /** Deletes the shared memory that libfaketime leaves behind when a process is killed. Call it after they ended. */
+    @Override
+    public void close() {
+        try {
+            for (String id : Files.exists(processIds) ? Files.readAllLines(processIds) : List.<String>of()) {
+                if (ProcessHandle.of(Long.parseLong(id)).isEmpty()) {
+                    Files.deleteIfExists(Path.of("/dev/shm/faketime_shm_" + id));
+                    Files.deleteIfExists(Path.of("/dev/shm/sem.faketime_sem_" + id));
+                }
+            }
+        } catch (IOException e) {
+            throw new UncheckedIOException("libfaketime's files cannot be deleted: " + e.getMessage(), e);
+        }
+    }
+}
