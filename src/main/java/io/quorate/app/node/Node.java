@@ -23,6 +23,7 @@ import java.security.Security;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
+import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
@@ -138,6 +139,11 @@ public final class Node implements AutoCloseable {
     public Optional<String> awaitEnd() {
         system.getWhenTerminated().toCompletableFuture().join();
         return Optional.ofNullable(promises.failure().getNow(null));
+    }
+
+    /** Completes with the reason when the node is about to end without being asked to. */
+    public CompletionStage<String> failure() {
+        return promises.failure().minimalCompletionStage();
     }
 
     /** Whether it ended, or is about to, without being asked to. */
