@@ -6,8 +6,8 @@ import io.quorate.model.Member;
 import io.quorate.model.Observation;
 import io.quorate.model.ProbeFailure;
 import io.quorate.model.Topology;
+import io.quorate.model.WallTime;
 import java.time.Instant;
-import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.EnumSet;
@@ -171,7 +171,7 @@ public final class Analyzer {
         if (facts.isValid()) {
             return new Evidence(facts.key(), seen.lastSeen().orElse(at), "answers");
         }
-        Instant since = facts.failingSince().orElse(at).truncatedTo(ChronoUnit.MILLIS);
+        String since = WallTime.text(facts.failingSince().orElse(at));
         String why = facts.failure().map(ProbeFailure::message).orElse("a probe is still running");
         String attempts = facts.failedAttempts() == 1 ? "1 attempt" : facts.failedAttempts() + " attempts in a row";
         return new Evidence(facts.key(), at, "unreachable since " + since + " (" + attempts + " failed): " + why);

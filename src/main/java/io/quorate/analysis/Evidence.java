@@ -1,8 +1,8 @@
 package io.quorate.analysis;
 
 import io.quorate.model.InstanceKey;
+import io.quorate.model.WallTime;
 import java.time.Instant;
-import java.time.temporal.ChronoUnit;
 
 /**
  * One thing a diagnosis rests on.
@@ -16,6 +16,6 @@ public record Evidence(InstanceKey server, Instant at, String sentence) {
     /** {@code 2026-01-01T12:00:00.250Z db2:3306 lost its connection …}. */
     @Override
     public String toString() {
-        return at.truncatedTo(ChronoUnit.MILLIS) + " " + server + " " + sentence;
+        return WallTime.text(at) + " " + server + " " + sentence;
     }
 }

@@ -8,9 +8,9 @@ import io.quorate.model.ReplicationChannel;
 import io.quorate.model.ReplicationError;
 import io.quorate.model.ThreadState;
 import io.quorate.model.Topology;
+import io.quorate.model.WallTime;
 import java.time.Duration;
 import java.time.Instant;
-import java.time.temporal.ChronoUnit;
 import java.util.HashMap;
 import java.util.Locale;
 import java.util.Map;
@@ -150,7 +150,7 @@ final class Standstills {
     }
 
     private static String since(Instant moment) {
-        return " since " + moment.truncatedTo(ChronoUnit.MILLIS);
+        return " since " + WallTime.text(moment);
     }
 
     private static String thread(String name, ThreadState thread, String state, ReplicationError error) {

@@ -1,9 +1,9 @@
 package io.quorate.analysis;
 
 import io.quorate.model.InstanceKey;
+import io.quorate.model.WallTime;
 import io.quorate.model.WriteTrial;
 import java.time.Instant;
-import java.time.temporal.ChronoUnit;
 
 /**
  * An unbroken row of writes that a server did not commit, though it answers.
@@ -24,8 +24,7 @@ record WriteFailures(Instant since, int attempts, Instant latest, boolean isUnab
         return new Evidence(
                 server,
                 latest,
-                "has committed none of the last " + attempts + " writes since " + since.truncatedTo(ChronoUnit.MILLIS)
-                        + ": " + why);
+                "has committed none of the last " + attempts + " writes since " + WallTime.text(since) + ": " + why);
     }
 
     WriteFailures and(WriteTrial next) {

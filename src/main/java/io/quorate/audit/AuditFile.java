@@ -5,6 +5,7 @@ import static java.nio.file.StandardOpenOption.CREATE;
 import static java.nio.file.StandardOpenOption.WRITE;
 
 import io.quorate.model.InstanceKey;
+import io.quorate.model.WallTime;
 import io.quorate.statemachine.AuditChange.Entry;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -54,7 +55,7 @@ final class AuditFile implements AuditSink {
     private static String line(Entry entry, String clusterName) {
         return String.join(
                         "\t",
-                        TIME.format(LocalDateTime.ofInstant(entry.at(), ZoneOffset.UTC)),
+                        TIME.format(LocalDateTime.ofInstant(WallTime.of(entry.at()), ZoneOffset.UTC)),
                         AuditSink.oneLine(entry.type()),
                         AuditSink.oneLine(entry.key().map(InstanceKey::host).orElse("")),
                         entry.key().map(InstanceKey::port).orElse(0).toString(),

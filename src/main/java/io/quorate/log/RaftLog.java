@@ -1,6 +1,7 @@
 package io.quorate.log;
 
 import akka.actor.typed.Behavior;
+import io.quorate.model.WallTime;
 import io.quorate.raft.actor.Declined;
 import io.quorate.raft.actor.MemberAddress;
 import io.quorate.raft.actor.NotProposed;
@@ -22,7 +23,7 @@ import io.quorate.statemachine.HousekeepingChange;
 import io.quorate.statemachine.Outcome;
 import io.quorate.statemachine.StateCodec;
 import java.time.Duration;
-import java.time.InstantSource;
+import java.time.Instant;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -44,8 +45,8 @@ public final class RaftLog implements ReplicatedLog, Group {
 
     public RaftLog(RaftNodeSettings settings, StoreQuota quota) {
         this.node = new RaftNode<>(settings.advertising(Capabilities.labels(quota)), new ClusterMachine());
-        this.pipeline =
-                new ProposalPipeline(this, this::commit, () -> capabilities().quota(quota), InstantSource.system());
+        this.pipeline = new ProposalPipeline(
+                this, this::commit, () -> capabilities().quota(quota), () -> WallTime.toNodeTime(Instant.now()));
     }
 
     /** To be spawned once by the guardian, under the name {@link RaftNode#NAME}: other nodes send to that path. */

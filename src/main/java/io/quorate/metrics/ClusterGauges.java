@@ -7,6 +7,7 @@ import io.quorate.api.v2.ReadinessDocument.ReadinessSummary;
 import io.quorate.model.Member;
 import io.quorate.model.RecoveryRecord;
 import io.quorate.model.Thresholds;
+import io.quorate.model.WallTime;
 import io.quorate.readmodel.ClusterView;
 import io.quorate.readmodel.FleetView;
 import io.quorate.recovery.plan.outlook.Readiness;
@@ -145,7 +146,7 @@ final class ClusterGauges {
             gauges.set(
                     "cluster.last.recovery.timestamp.seconds",
                     "When the last recovery ended.",
-                    last.ended().orElseThrow().getEpochSecond(),
+                    WallTime.of(last.ended().orElseThrow()).getEpochSecond(),
                     labels);
         }
     }

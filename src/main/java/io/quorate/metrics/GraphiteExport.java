@@ -1,6 +1,7 @@
 package io.quorate.metrics;
 
 import com.codahale.metrics.graphite.Graphite;
+import io.quorate.model.WallTime;
 import io.quorate.service.port.Telemetry;
 import java.io.IOException;
 import java.time.Duration;
@@ -42,7 +43,7 @@ public final class GraphiteExport {
     }
 
     private void send(Map<String, Long> values) {
-        long now = clock.instant().getEpochSecond();
+        long now = WallTime.of(clock.instant()).getEpochSecond();
         try (Graphite graphite = new Graphite(target.host(), target.port())) {
             graphite.connect();
             for (Map.Entry<String, Long> value : values.entrySet()) {

@@ -42,7 +42,12 @@ public final class Wire {
 
     private static ObjectMapper mapper() {
         JsonMapper mapper = JsonMapper.builder()
-                .addModules(new Jdk8Module(), new JavaTimeModule(), new ParameterNamesModule(), words())
+                .addModules(
+                        new Jdk8Module(),
+                        new JavaTimeModule(),
+                        new ParameterNamesModule(),
+                        words(),
+                        new WallTimeModule())
                 .defaultSetterInfo(JsonSetter.Value.forContentNulls(Nulls.FAIL))
                 .enable(MapperFeature.ACCEPT_CASE_INSENSITIVE_ENUMS)
                 .enable(StreamReadFeature.STRICT_DUPLICATE_DETECTION)

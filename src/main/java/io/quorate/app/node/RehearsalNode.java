@@ -10,6 +10,7 @@ import com.typesafe.config.ConfigObject;
 import io.quorate.app.log.LogProvider;
 import io.quorate.app.log.RehearsalLogProvider;
 import io.quorate.app.process.LogMute;
+import io.quorate.app.process.ProcessClock;
 import io.quorate.app.process.Version;
 import io.quorate.config.Configuration;
 import io.quorate.config.LiveConfiguration;
@@ -63,7 +64,7 @@ final class RehearsalNode implements AutoCloseable {
             """;
 
     private final String name = "rehearsal-" + UUID.randomUUID();
-    private final InstantSource clock = InstantSource.system();
+    private final InstantSource clock = ProcessClock.get();
     private final Configuration configuration = RehearsalConfiguration.create();
     private final SimulatedNetwork network = new SimulatedNetwork();
     private final LogProvider provider = new RehearsalLogProvider(name, new SingleNodeLog(name, clock));

@@ -20,6 +20,7 @@ import io.quorate.http.v2.live.MembershipRoutes;
 import io.quorate.log.GroupStatus;
 import io.quorate.log.GroupStatus.MemberStatus;
 import io.quorate.log.Leadership;
+import io.quorate.model.WallTime;
 import io.quorate.readmodel.NodeFacts;
 import io.quorate.service.Failures;
 import io.quorate.service.Members;
@@ -138,7 +139,10 @@ final class HraftdMembership {
                 .map(member -> hostOf(member.address()))
                 .orElse("");
         return HraftdJson.node(
-                LOCAL_TIME.format(node.startedAt().atZone(ZoneId.systemDefault())), id, node.hostname(), address);
+                LOCAL_TIME.format(WallTime.of(node.startedAt()).atZone(ZoneId.systemDefault())),
+                id,
+                node.hostname(),
+                address);
     }
 
     private CompletionStage<HttpResponse> change(HttpRequest request, String name, String by) {

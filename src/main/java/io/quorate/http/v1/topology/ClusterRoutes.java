@@ -14,6 +14,7 @@ import io.quorate.http.v1.Rendering;
 import io.quorate.model.Member;
 import io.quorate.model.Topology;
 import io.quorate.model.TopologySnapshot;
+import io.quorate.model.WallTime;
 import io.quorate.publishing.Primaries;
 import io.quorate.readmodel.ClusterView;
 import io.quorate.readmodel.ControlReplicas;
@@ -69,6 +70,7 @@ public record ClusterRoutes(Lookup lookup, Rendering rendering, Clusters cluster
         Instant then = request.asInteger(request.query("at"))
                 .filter(seconds -> Math.abs(seconds) < LATEST_SECONDS)
                 .map(Instant::ofEpochSecond)
+                .map(WallTime::toNodeTime)
                 .orElseThrow(() -> new BadRequest("Invalid at: '" + request.query("at") + "' is not a Unix timestamp"));
         String hint = lookup.hint(request);
         Optional<ClusterView> present = lookup.find(hint);

@@ -10,13 +10,13 @@ import io.quorate.http.routing.EndpointTable;
 import io.quorate.http.v1.Lookup;
 import io.quorate.http.v1.ShortDuration;
 import io.quorate.model.PromotionRule;
+import io.quorate.model.WallTime;
 import io.quorate.readmodel.ClusterView;
 import io.quorate.service.Downtimes;
 import io.quorate.service.Failures;
 import io.quorate.service.InstanceMetadata;
 import io.quorate.service.Rejected;
 import java.time.Duration;
-import java.time.temporal.ChronoUnit;
 import java.util.Optional;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
@@ -45,8 +45,7 @@ public record DowntimeRoutes(Lookup lookup, Downtimes downtimes, InstanceMetadat
         return lookup.key(request)
                 .thenCompose(key -> downtimes.begin(request, key, period))
                 .thenApply(begun -> Answer.ok(
-                        "Downtime begun: " + begun.key() + " until "
-                                + begun.ends().truncatedTo(ChronoUnit.MILLIS),
+                        "Downtime begun: " + begun.key() + " until " + WallTime.text(begun.ends()),
                         KeyJson.of(begun.key())));
     }
 
@@ -56,8 +55,7 @@ public record DowntimeRoutes(Lookup lookup, Downtimes downtimes, InstanceMetadat
 
     private CompletionStage<Answer> beginForAll(ApiRequest request) {
         Downtimes.Period period = period(request);
-        return setForAll(
-                request, Optional.of(period), "begun, until " + period.ends().truncatedTo(ChronoUnit.MILLIS));
+        return setForAll(request, Optional.of(period), "begun, until " + WallTime.text(period.ends()));
     }
 
     private CompletionStage<Answer> endForAll(ApiRequest request) {

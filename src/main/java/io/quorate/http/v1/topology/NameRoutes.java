@@ -7,6 +7,7 @@ import io.quorate.http.ApiRequest;
 import io.quorate.http.OrchestratorPhrases;
 import io.quorate.http.routing.EndpointTable;
 import io.quorate.http.v1.Lookup;
+import io.quorate.model.WallTime;
 import io.quorate.service.Failures;
 import io.quorate.service.InstanceMetadata;
 import io.quorate.service.port.Ports;
@@ -48,6 +49,7 @@ public record NameRoutes(Ports ports, Lookup lookup, InstanceMetadata instances)
                         "Expiration",
                         ports.hostNames()
                                 .expiry(entry.getKey())
+                                .map(WallTime::of)
                                 .map(NameRoutes::unixNanos)
                                 .orElse(0L));
                 json.writeEndObject();

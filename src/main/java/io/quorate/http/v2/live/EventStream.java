@@ -13,6 +13,7 @@ import io.quorate.log.Leadership;
 import io.quorate.model.DetectionRecord;
 import io.quorate.model.RecoveryRecord;
 import io.quorate.model.RecoveryStep;
+import io.quorate.model.WallTime;
 import io.quorate.readmodel.ClusterView;
 import io.quorate.readmodel.FleetEvent;
 import io.quorate.readmodel.ReadModel;
@@ -86,8 +87,8 @@ public final class EventStream implements FleetEvent.Listener {
     private ByteString beat() {
         return block(
                 "heartbeat",
-                ByteString.fromArrayUnsafe(
-                        Json.bytes(named("now", ports.clock().instant().toString()))));
+                ByteString.fromArrayUnsafe(Json.bytes(
+                        named("now", WallTime.of(ports.clock().instant()).toString()))));
     }
 
     private void on(FleetEvent event) {

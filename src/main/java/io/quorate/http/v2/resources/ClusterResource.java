@@ -18,6 +18,7 @@ import io.quorate.http.v2.InstanceFilter;
 import io.quorate.http.v2.Paging;
 import io.quorate.http.v2.Query;
 import io.quorate.http.v2.Reply;
+import io.quorate.model.WallTime;
 import io.quorate.readmodel.ClusterView;
 import io.quorate.service.FleetLookup;
 import io.quorate.service.Rejected;
@@ -149,7 +150,7 @@ final class ClusterResource {
 
     private static Instant time(String text) {
         try {
-            return OffsetDateTime.parse(text).toInstant();
+            return WallTime.toNodeTime(OffsetDateTime.parse(text).toInstant());
         } catch (DateTimeParseException e) {
             throw Rejected.parameter(AT.name(), text, "a time as 2026-05-01T10:00:00Z");
         }

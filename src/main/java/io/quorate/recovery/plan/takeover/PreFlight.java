@@ -9,6 +9,7 @@ import io.quorate.model.InstanceKey;
 import io.quorate.model.Member;
 import io.quorate.model.PersistedConflicts;
 import io.quorate.model.SemiSync;
+import io.quorate.model.WallTime;
 import io.quorate.operations.plan.Cause;
 import io.quorate.operations.plan.Planned.Refusal;
 import io.quorate.operations.plan.RefusalCode;
@@ -17,7 +18,6 @@ import io.quorate.recovery.plan.Objection;
 import io.quorate.recovery.plan.Objection.Topic;
 import io.quorate.recovery.plan.PlannedChoice;
 import java.time.Duration;
-import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -82,7 +82,7 @@ final class PreFlight {
         Optional<Downtime> downtime = pair.target().annotations().ownDowntimeAt(look.now());
         downtime.ifPresent(d -> obstacle(
                 RefusalCode.WRONG_STATE,
-                target.key() + " is downtimed until " + d.ends().truncatedTo(ChronoUnit.MILLIS) + ": " + d.reason(),
+                target.key() + " is downtimed until " + WallTime.text(d.ends()) + ": " + d.reason(),
                 "run end-downtime, or choose another target"));
     }
 

@@ -1,0 +1,45 @@
+package io.quorate.model;
+
+import java.time.Duration;
+import java.time.Instant;
+import java.time.temporal.ChronoUnit;
+import java.util.function.Supplier;
+
+/**
+ * Converts between the node's clock, which never steps, and the wall clock. All instants in memory and in the replicated
+ * state are on the node's clock; convert them only to show them or to accept a calendar time. No decision may depend on
+ * the result. The two clocks agree until the wall clock steps.
+ */
+public final class WallTime {
+
+    /** Instants outside this range stand for "never" or "for ever". */
+    private static final Instant FIRST = Instant.parse("1971-01-01T00:00:00Z");
+
+    private static final Instant LAST = Instant.parse("9000-01-01T00:00:00Z");
+
+    private static volatile Supplier<Duration> offset = () -> Duration.ZERO;
+
+    private WallTime() {}
+
+    /** @param wallClockAhead how far the wall clock of this process is ahead of its node's clock */
+    public static void follow(Supplier<Duration> wallClockAhead) {
+        offset = wallClockAhead;
+    }
+
+    public static Instant of(Instant nodeTime) {
+        return shifted(nodeTime, offset.get());
+    }
+
+    public static Instant toNodeTime(Instant wallTime) {
+        return shifted(wallTime, offset.get().negated());
+    }
+
+    /** For messages, such as {@code 2026-03-01T10:20:30.123Z}. */
+    public static String text(Instant nodeTime) {
+        return of(nodeTime).truncatedTo(ChronoUnit.MILLIS).toString();
+    }
+
+    private static Instant shifted(Instant at, Duration by) {
+        return by.isZero() || at.isBefore(FIRST) || at.isAfter(LAST) ? at : at.plus(by);
+    }
+}

@@ -1,0 +1,70 @@
+package io.quorate.model;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.time.Duration;
+import java.time.Instant;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+class NodeClockTest {
+
+    private static final Instant START = Instant.parse("2026-03-01T10:00:00Z");
+
+    private Instant wall = START;
+    private long nanos = -5_000_000_000L;
+    private Duration nextPause = Duration.ZERO;
+    private final NodeClock clock = new NodeClock(this::readWall, () -> nanos);
+
+    private Instant readWall() {
+        pass(nextPause);
+        nextPause = Duration.ZERO;
+        return wall;
+    }
+
+    private void pass(Duration time) {
+        wall = wall.plus(time);
+        nanos += time.toNanos();
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {-2, 2})
+    void aStepChangesTheOffsetAndNoDuration(int hours) {
+        pass(Duration.ofSeconds(3));
+        wall = wall.plus(Duration.ofHours(hours));
+        pass(Duration.ofSeconds(4));
+
+        assertThat(clock.instant()).isEqualTo(START.plusSeconds(7));
+        assertThat(clock.wallClockAhead()).isEqualTo(Duration.ofHours(hours));
+
+        wall = wall.minus(Duration.ofHours(hours)).plusMillis(30);
+        assertThat(clock.wallClockAhead()).isZero();
+    }
+
+    @Test
+    void smallStepsCountOnceTheyAddUpToASecond() {
+        wall = wall.plusMillis(600);
+        assertThat(clock.wallClockAhead()).isZero();
+        wall = wall.plusMillis(600);
+        assertThat(clock.wallClockAhead()).isEqualTo(Duration.ofMillis(1200));
+        wall = wall.plusMillis(600);
+        assertThat(clock.wallClockAhead()).isEqualTo(Duration.ofMillis(1200));
+    }
+
+    @Test
+    void aPauseOfTheThreadIsNotAStep() {
+        nextPause = Duration.ofSeconds(20);
+
+        assertThat(clock.wallClockAhead()).isZero();
+        assertThat(clock.instant()).isEqualTo(START.plusSeconds(20));
+    }
+
+    @Test
+    void aShiftLeavesTheDisplayedTimeOnTheWallClock() {
+        clock.shift(Duration.ofHours(-3));
+
+        assertThat(clock.instant()).isEqualTo(START.minus(Duration.ofHours(3)));
+        assertThat(clock.instant().plus(clock.wallClockAhead())).isEqualTo(START);
+    }
+}
