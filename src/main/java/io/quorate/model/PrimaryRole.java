@@ -20,8 +20,7 @@ public record PrimaryRole(Optional<SemiSyncSettings> semiSync, boolean runsEvent
 
     public static final String TAG = "role-before-restart";
 
-    private static final Pattern VALUE = Pattern.compile("semi-sync:(?:off|(\\d{1,19})ms/(\\d{1,9})"
-            + "/(wait_no_replica|fall_back)/(AFTER_SYNC|AFTER_COMMIT));events:(on|off)");
+    private static final Pattern VALUE = Pattern.compile("semi-sync:([^;]+);events:(on|off)");
 
     /** Empty for a server that was no primary, or had none of these settings. */
     public static Optional<PrimaryRole> recordedIn(LastKnownServer stored) {
@@ -92,24 +91,16 @@ public record PrimaryRole(Optional<SemiSyncSettings> semiSync, boolean runsEvent
         if (!value.matches()) {
             return Optional.empty();
         }
-        return Optional.of(new PrimaryRole(
-                Optional.ofNullable(value.group(1))
-                        .map(millis -> new BigInteger(millis).min(BigInteger.valueOf(Long.MAX_VALUE)))
-                        .map(millis -> new SemiSyncSettings(
-                                Duration.ofMillis(millis.longValue()),
-                                Integer.parseInt(value.group(2)),
-                                value.group(3).equals("wait_no_replica"),
-                                value.group(4).equals("AFTER_SYNC"))),
-                value.group(5).equals("on")));
+        Optional<SemiSyncSettings> semiSync = SemiSyncSettings.parse(value.group(1));
+        return semiSync.isPresent() || value.group(1).equals("off")
+                ? Optional.of(new PrimaryRole(semiSync, value.group(2).equals("on")))
+                : Optional.empty();
     }
 
     /** The value of {@link #TAG}. It is stored, so its form must not change. */
     public String toTag() {
         return "semi-sync:"
-                + semiSync.map(s -> s.timeout().toMillis() + "ms/" + s.waitForReplicas()
-                                + (s.waitsAlone() ? "/wait_no_replica" : "/fall_back")
-                                + (s.isLossless() ? "/AFTER_SYNC" : "/AFTER_COMMIT"))
-                        .orElse("off")
+                + semiSync.map(SemiSyncSettings::toTag).orElse("off")
                 + ";events:" + (runsEvents ? "on" : "off");
     }
 

@@ -1,5 +1,8 @@
 package io.quorate.model;
 
+import java.util.regex.Pattern;
+import java.util.regex.Matcher;
+import java.math.BigInteger;
 import java.time.Duration;
 import java.util.Collections;
 import java.util.List;
@@ -13,6 +16,32 @@ import java.util.Optional;
  */
 public record SemiSyncSettings(Duration timeout, int waitForReplicas, boolean waitsAlone, boolean isLossless) {
 
+    /** The tag of a new primary that had too few acknowledging replicas at its promotion. Its value is {@link #toTag}. */
+    public static final String PENDING_TAG = "semi-sync-pending";
+
+    private static final Pattern VALUE =
+            Pattern.compile("(\\d{1,19})ms/(\\d{1,9})/(wait_no_replica|fall_back)/(AFTER_SYNC|AFTER_COMMIT)");
+
+    /** Empty for a value that {@link #toTag} did not write. */
+    public static Optional<SemiSyncSettings> parse(String text) {
+        Matcher value = VALUE.matcher(text);
+        if (!value.matches()) {
+            return Optional.empty();
+        }
+        BigInteger millis = new BigInteger(value.group(1)).min(BigInteger.valueOf(Long.MAX_VALUE));
+        return Optional.of(new SemiSyncSettings(
+                Duration.ofMillis(millis.longValue()),
+                Integer.parseInt(value.group(2)),
+                value.group(3).equals("wait_no_replica"),
+                value.group(4).equals("AFTER_SYNC")));
+    }
+
+    /** It is stored in tags, so its form must not change. */
+    public String toTag() {
+        return timeout.toMillis() + "ms/" + waitForReplicas + (waitsAlone ? "/wait_no_replica" : "/fall_back")
+                + (isLossless ? "/AFTER_SYNC" : "/AFTER_COMMIT");
+    }
+
     public static SemiSyncSettings of(SemiSync state) {
         return new SemiSyncSettings(
                 state.sourceTimeout(), state.waitForReplicas(), state.waitsAlone(), state.isLossless());
@@ -25,16 +54,22 @@ public record SemiSyncSettings(Duration timeout, int waitForReplicas, boolean wa
      * @return empty if the successor's settings stay
      */
     public static Optional<SemiSyncSettings> inherited(SemiSync old, SemiSync successor, long acknowledgers) {
-        if (!old.sourceEnabled()
-                || !successor.isAvailable()
-                || acknowledgers < Math.max(1, successor.waitForReplicas())) {
-            return Optional.empty();
-        }
-        SemiSyncSettings wanted = new SemiSyncSettings(
-                Collections.max(List.of(old.sourceTimeout(), successor.sourceTimeout())),
-                (int) Math.max(successor.waitForReplicas(), Math.min(old.waitForReplicas(), acknowledgers)),
-                old.waitsAlone() || successor.waitsAlone(),
-                old.isLossless() || successor.isLossless());
-        return wanted.equals(of(successor)) ? Optional.empty() : Optional.of(wanted);
+        return old.sourceEnabled() && canCommit(successor, acknowledgers)
+                ? Optional.of(of(old).passedTo(successor, acknowledgers)).filter(wanted -> !wanted.equals(of(successor)))
+                : Optional.empty();
+    }
+
+    /** Whether the server could enable semi-sync without blocking its commits. */
+    public static boolean canCommit(SemiSync server, long acknowledgers) {
+        return server.isAvailable() && acknowledgers >= Math.max(1, server.waitForReplicas());
+    }
+
+    /** The stricter of these settings and the successor's own, as far as its replicas can acknowledge. */
+    public SemiSyncSettings passedTo(SemiSync successor, long acknowledgers) {
+        return new SemiSyncSettings(
+                Collections.max(List.of(timeout, successor.sourceTimeout())),
+                (int) Math.max(successor.waitForReplicas(), Math.min(waitForReplicas, acknowledgers)),
+                waitsAlone || successor.waitsAlone(),
+                isLossless || successor.isLossless());
     }
 }

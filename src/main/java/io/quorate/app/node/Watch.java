@@ -1,5 +1,6 @@
 package io.quorate.app.node;
 
+import io.quorate.supervision.PendingSemiSync;
 import akka.actor.typed.ActorRef;
 import akka.actor.typed.Behavior;
 import akka.actor.typed.DispatcherSelector;
@@ -346,11 +347,14 @@ final class Watch {
                 key -> readModel.view().clusterOf(key).map(ClusterView::topology),
                 key -> readModel.view().clusterOf(key).map(ClusterView::alias).orElse(""),
                 this::operate);
+        PendingSemiSync pendingSemiSync = new PendingSemiSync(
+                surroundings, key -> readModel.view().clusterOf(key).map(ClusterView::topology), this::operate);
         // An actor of its own, so that routing observations never waits for these checks.
         Behavior<Observation> checks = Behaviors.receiveMessage(seen -> {
             returning.look(seen);
             repair.look(seen);
             semiSyncRepair.look(seen);
+            pendingSemiSync.observe(seen);
             rejoining.look(seen);
             return Behaviors.same();
         });

@@ -1,5 +1,8 @@
 package io.quorate.recovery.run;
 
+import io.quorate.statemachine.NoteChange;
+import io.quorate.model.SemiSyncSettings;
+import java.util.Map;
 import io.quorate.model.Downtime;
 import io.quorate.model.FailureSummary;
 import io.quorate.model.Instance;
@@ -55,6 +58,13 @@ public final class Aftermath {
         String recorded = name.equals(assignment.topology().name()) ? book.recordedName(assignment.topology()) : name;
         changes.add(new Follow(recorded, successor.toString(), alias(successor)));
         changes.add(new EndDowntime(successor));
+        InstanceKey former = assignment.failure().key();
+        Map<String, String> tags = with.log().state().notes().tags().get(former);
+        String pendingSemiSync = tags == null ? null : tags.get(SemiSyncSettings.PENDING_TAG);
+        if (pendingSemiSync != null) {
+            changes.add(new NoteChange.PutTag(successor, SemiSyncSettings.PENDING_TAG, pendingSemiSync));
+            changes.add(new NoteChange.DeleteTag(former, SemiSyncSettings.PENDING_TAG));
+        }
         String domain = assignment.failure().clusterDomain();
         if (!domain.isEmpty()) {
             changes.add(new PutHostAttribute(

@@ -1,5 +1,9 @@
 package io.quorate.recovery.run;
 
+import io.quorate.statemachine.NoteChange;
+import io.quorate.model.SemiSyncSettings;
+import io.quorate.model.SemiSync;
+import io.quorate.model.Instance;
 import io.quorate.analysis.StallPolicy;
 import io.quorate.model.BinlogCoordinates;
 import io.quorate.model.InstanceKey;
@@ -57,14 +61,7 @@ final class Regrouping {
         OldPrimary.close(place.with(), plan.fencing(), place.tenure(), place::record);
         plan.lossNotes().forEach(progress::error);
         RestartedReplicas.of(failure).warnings().forEach(progress::error);
-        if (dropsSemiSync(failure, plan)) {
-            String warning =
-                    successor + " commits without semi-sync, because it lacks the plugin or too few acknowledging"
-                            + " replicas follow it; once that is resolved, run: quorate-client enable-semi-sync-master "
-                            + successor;
-            progress.error(warning);
-            place.record(warning);
-        }
+        deferSemiSync(failure, plan);
         progress.without(plan.loss());
         plan.lost().forEach(progress::lose);
         RecoveryServices with = place.with();
@@ -87,20 +84,32 @@ final class Regrouping {
         });
     }
 
-    /** After a leader change the plan does not show whether the promotion has enabled semi-sync. */
-    private boolean dropsSemiSync(PrimaryFailure failure, RecoveryPlan plan) {
+    /** Tags a successor that may lack its predecessor's semi-sync, so that the leader enables it when replicas acknowledge. */
+    private void deferSemiSync(PrimaryFailure failure, RecoveryPlan plan) {
         Topology before = failure.topology();
-        return place.policy().promotion().isApplied()
-                && place.assignment().inherited().isEmpty()
-                && before.member(failure.failed())
-                        .flatMap(PrimaryRole::intended)
-                        .filter(old -> old.semiSync().sourceEnabled())
-                        .isPresent()
-                && before.member(plan.successor())
+        InstanceKey successor = plan.successor();
+        Optional<SemiSync> old = before.member(failure.failed())
+                .flatMap(PrimaryRole::intended)
+                .map(Instance::semiSync)
+                .filter(SemiSync::sourceEnabled);
+        // After a leader change, neither the plan nor the topology shows whether the promotion has enabled it.
+        boolean isResumed = place.assignment().inherited().isPresent();
+        boolean isOff = !enablesSemiSync(plan)
+                && before.member(successor)
                         .flatMap(Member::instance)
                         .filter(next -> !next.semiSync().sourceEnabled())
-                        .isPresent()
-                && !enablesSemiSync(plan);
+                        .isPresent();
+        if (old.isEmpty() || !place.policy().promotion().isApplied() || !(isResumed || isOff)) {
+            return;
+        }
+        place.agree(List.of(new NoteChange.PutTag(
+                successor, SemiSyncSettings.PENDING_TAG, SemiSyncSettings.of(old.get()).toTag())));
+        if (!isResumed) {
+            String warning = successor + " commits without semi-sync until it has the plugins and enough acknowledging"
+                    + " replicas; semi-sync is then enabled, unless you remove its tag " + SemiSyncSettings.PENDING_TAG;
+            progress.error(warning);
+            place.record(warning);
+        }
     }
 
     private static boolean enablesSemiSync(RecoveryPlan plan) {

@@ -1,5 +1,8 @@
 package io.quorate.recovery.run;
 
+import java.util.TreeMap;
+import java.util.Map;
+import io.quorate.model.SemiSyncSettings;
 import static io.quorate.model.Topologies.key;
 import static io.quorate.recovery.run.Incident.result;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -289,8 +292,22 @@ class StuckReplicaTest {
         RecoveryRecord.Result result = result(incident.recover());
 
         assertThat(result.successor()).contains(key("db2"));
-        assertThat(result.errors()).anyMatch(error -> error.contains("enable-semi-sync-master"));
+        assertThat(result.errors()).anyMatch(error -> error.contains(SemiSyncSettings.PENDING_TAG));
         assertThat(server("db2").calls()).doesNotContain("setSemiSyncSource true");
+        assertThat(incident.log.state().notes().tags().get(key("db2"))).containsKey(SemiSyncSettings.PENDING_TAG);
+    }
+
+    @Test
+    void pendingSemiSyncMovesToTheNextPrimary() {
+        incident = incident("db1 primary refused\n+ db2 io-error semi-sync-replica");
+        String settings = "3600000ms/1/wait_no_replica/AFTER_SYNC";
+        incident.log.propose(new NoteChange.PutTag(key("db1"), SemiSyncSettings.PENDING_TAG, settings));
+
+        result(incident.recover());
+
+        assertThat(incident.log.state().notes().tags())
+                .containsOnlyKeys(key("db2"))
+                .containsValue(new TreeMap<>(Map.of(SemiSyncSettings.PENDING_TAG, settings)));
     }
 
     @Test

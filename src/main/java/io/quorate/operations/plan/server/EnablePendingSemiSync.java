@@ -1,0 +1,89 @@
+package io.quorate.operations.plan.server;
+
+import io.quorate.model.Instance;
+import io.quorate.model.InstanceKey;
+import io.quorate.model.Member;
+import io.quorate.model.SemiSyncSettings;
+import io.quorate.model.Topology;
+import io.quorate.operations.plan.Concern;
+import io.quorate.operations.plan.OnOneServer;
+import io.quorate.operations.plan.Operation;
+import io.quorate.operations.plan.Planned;
+import io.quorate.operations.plan.Planned.Refusal;
+import io.quorate.operations.plan.RefusalCode;
+import io.quorate.operations.plan.ServerAction;
+import io.quorate.operations.plan.Situation;
+import io.quorate.operations.plan.Step;
+import java.util.List;
+
+/**
+ * Enables semi-sync on a primary that was promoted without it, provided that its commits will be acknowledged.
+ *
+ * @param settings those of the primary that it replaced
+ */
+public record EnablePendingSemiSync(InstanceKey key, SemiSyncSettings settings) implements Operation {
+
+    @Override
+    public String name() {
+        return "enable-semi-sync-master";
+    }
+
+    @Override
+    public String describe() {
+        return "enable semi-sync as source on " + key;
+    }
+
+    @Override
+    public List<InstanceKey> named() {
+        return List.of(key);
+    }
+
+    @Override
+    public Concern concern(Topology known) {
+        return Concern.changing(named())
+                .lookingAt(known.replicasOf(key).stream()
+                        .filter(Member::isLastCheckValid)
+                        .map(Member::key)
+                        .toList());
+    }
+
+    @Override
+    public Planned plan(Situation situation) {
+        return situation.live(key).plan(primary -> enable(primary, situation.topology()));
+    }
+
+    private Planned enable(Instance primary, Topology topology) {
+        if (!isPossible(primary, topology)) {
+            return Refusal.of(
+                    RefusalCode.TOPOLOGY_CHANGED,
+                    key + " is no longer a writable primary with enough acknowledging replicas");
+        }
+        SemiSyncSettings wanted = settings.passedTo(primary.semiSync(), acknowledgers(primary, topology));
+        return OnOneServer.ready(
+                "Enable semi-sync on " + key,
+                key,
+                List.of(
+                        new Step.Perform(key, new ServerAction.ConfigureSemiSync(wanted)),
+                        new Step.SetSemiSync(key, Step.SetSemiSync.Side.SOURCE, true)),
+                List.of());
+    }
+
+    public static boolean isPossible(Instance primary, Topology topology) {
+        return !primary.isReadOnly()
+                && (!primary.isReplica() || topology.isAncestor(primary.key(), primary.key()))
+                && SemiSyncSettings.canCommit(primary.semiSync(), acknowledgers(primary, topology));
+    }
+
+    /**
+     * Both sides must agree. The primary counts a dead replica for a while, and a replica with the setting on does not
+     * acknowledge until it has reconnected.
+     */
+    private static long acknowledgers(Instance primary, Topology topology) {
+        long running = topology.replicasOf(primary.key()).stream()
+                .filter(replica -> replica.isLastCheckValid() && replica.isReplicating())
+                .flatMap(replica -> replica.instance().stream())
+                .filter(replica -> replica.semiSync().replicaEnabled())
+                .count();
+        return Math.min(running, primary.semiSync().sourceClients());
+    }
+}

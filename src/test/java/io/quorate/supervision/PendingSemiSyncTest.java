@@ -1,0 +1,150 @@
+package io.quorate.supervision;
+
+import static io.quorate.model.SemiSyncSettings.PENDING_TAG;
+import static io.quorate.model.Topologies.NOW;
+import static io.quorate.model.Topologies.key;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.quorate.hooks.HookResult;
+import io.quorate.model.Observation;
+import io.quorate.model.SemiSyncSettings;
+import io.quorate.model.Topologies;
+import io.quorate.model.Topology;
+import io.quorate.operations.plan.OperationPolicy;
+import io.quorate.operations.plan.Planned;
+import io.quorate.operations.plan.ServerAction;
+import io.quorate.operations.plan.Situation;
+import io.quorate.operations.plan.Step;
+import io.quorate.operations.run.FakeServers;
+import io.quorate.operations.run.OperationRequest;
+import io.quorate.policy.Policies;
+import io.quorate.readmodel.FakeLog;
+import io.quorate.recovery.plan.RecoveryPolicy;
+import io.quorate.recovery.run.RecoveryServices;
+import io.quorate.recovery.run.WorkInProgress;
+import io.quorate.statemachine.NoteChange;
+import io.quorate.statemachine.RecoveryChange;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+class PendingSemiSyncTest {
+
+    private static final SemiSyncSettings OLD = new SemiSyncSettings(Duration.ofHours(1), 2, true, true);
+    private static final String PRIMARY = "db1 primary semi-sync-replica wait=1";
+    private static final String FOLLOWED = PRIMARY + " clients=1\n+ db2 semi-sync-replica";
+
+    private final FakeLog log = new FakeLog();
+    private final List<OperationRequest> requests = new ArrayList<>();
+    private Topology topology = Topologies.parse(FOLLOWED);
+    private final PendingSemiSync pending = new PendingSemiSync(
+            new RecoveryServices(
+                    "n1",
+                    log,
+                    FakeServers.of(topology),
+                    (point, values, listener) -> HookResult.of(point, List.of()),
+                    Policies.everywhere(RecoveryPolicy.DEFAULT),
+                    "",
+                    Runnable::run,
+                    Runnable::run,
+                    new WorkInProgress(),
+                    () -> NOW),
+            key -> Optional.of(topology),
+            request -> {
+                requests.add(request);
+                return new CompletableFuture<>();
+            });
+
+    @BeforeEach
+    void tagThePrimary() {
+        log.propose(new NoteChange.PutTag(key("db1"), PENDING_TAG, OLD.toTag()));
+    }
+
+    private void observe(String drawing, Instant began) {
+        topology = Topologies.parse(drawing);
+        topology.members()
+                .forEach(member -> pending.observe(
+                        member.isLastCheckValid()
+                                ? Observation.unprobed(member.key())
+                                        .seen(member.instance().orElseThrow(), began, began)
+                                : member.observation()));
+    }
+
+    private Planned plan(String drawing) {
+        return requests.get(0).operation().plan(new Situation(Topologies.parse(drawing), OperationPolicy.DEFAULTS, NOW));
+    }
+
+    private boolean isTagged() {
+        Map<String, String> tags = log.state().notes().tags().get(key("db1"));
+        return tags != null && tags.containsKey(PENDING_TAG);
+    }
+
+    @Test
+    void theOldSettingsAreAppliedAsFarAsReplicasAcknowledge() {
+        observe(FOLLOWED, NOW);
+        observe(FOLLOWED, NOW);
+
+        assertThat(requests).hasSize(1);
+        assertThat(((Planned.Ready) plan(FOLLOWED)).plan().stages().get(0).strands().get(0).steps())
+                .containsExactly(
+                        new Step.Perform(
+                                key("db1"),
+                                new ServerAction.ConfigureSemiSync(
+                                        new SemiSyncSettings(Duration.ofHours(1), 1, true, true))),
+                        new Step.SetSemiSync(key("db1"), Step.SetSemiSync.Side.SOURCE, true));
+        assertThat(plan(FOLLOWED + " io-error")).isInstanceOf(Planned.Refusal.class);
+    }
+
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                PRIMARY,
+                PRIMARY + " clients=0\n+ db2 semi-sync-replica",
+                PRIMARY + " clients=1\n+ db2",
+                PRIMARY + " clients=1 wait=2\n+ db2 semi-sync-replica",
+                PRIMARY + " clients=1 read-only\n+ db2 semi-sync-replica",
+                PRIMARY + " clients=1 downtime=10m\n+ db2 semi-sync-replica",
+                FOLLOWED + " refused",
+                FOLLOWED + " io-error"
+            })
+    void theTagStaysWhileCommitsCouldBlockOrThePrimaryIsSetAside(String drawing) {
+        observe(drawing, NOW);
+
+        assertThat(requests).isEmpty();
+        assertThat(isTagged()).isTrue();
+    }
+
+    @Test
+    void nothingChangesWhileRecoveriesAreDisabled() {
+        log.propose(new RecoveryChange.SetRecoveriesDisabled(true));
+        observe(FOLLOWED, NOW);
+
+        assertThat(requests).isEmpty();
+    }
+
+    @Test
+    void semiSyncThatAnOperatorDisablesLaterStaysOff() {
+        observe("db1 primary semi-sync-active clients=1\n+ db2 semi-sync-replica", NOW);
+        observe(FOLLOWED, NOW);
+
+        assertThat(isTagged()).isFalse();
+        assertThat(requests).isEmpty();
+    }
+
+    @Test
+    void aReplicaLosesTheTagOnlyByAProbeFromAfterItsPromotion() {
+        observe("db2 primary\n+ db1", NOW.minusSeconds(1));
+        assertThat(isTagged()).isTrue();
+
+        observe("db2 primary\n+ db1", NOW.plusSeconds(1));
+        assertThat(isTagged()).isFalse();
+    }
+}
