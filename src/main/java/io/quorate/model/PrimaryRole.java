@@ -1,7 +1,5 @@
 package io.quorate.model;
 
-import java.math.BigInteger;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;

@@ -1,12 +1,12 @@
 package io.quorate.model;
 
-import java.util.regex.Pattern;
-import java.util.regex.Matcher;
 import java.math.BigInteger;
 import java.time.Duration;
 import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 
 /**
  * The settings of a semi-sync source that decide what an acknowledged commit guarantees.
@@ -55,7 +55,8 @@ public record SemiSyncSettings(Duration timeout, int waitForReplicas, boolean wa
      */
     public static Optional<SemiSyncSettings> inherited(SemiSync old, SemiSync successor, long acknowledgers) {
         return old.sourceEnabled() && canCommit(successor, acknowledgers)
-                ? Optional.of(of(old).passedTo(successor, acknowledgers)).filter(wanted -> !wanted.equals(of(successor)))
+                ? Optional.of(of(old).passedTo(successor, acknowledgers))
+                        .filter(wanted -> !wanted.equals(of(successor)))
                 : Optional.empty();
     }
 

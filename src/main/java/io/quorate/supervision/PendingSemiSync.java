@@ -58,7 +58,9 @@ public final class PendingSemiSync {
         Instant now = services.clock().instant();
         Instant tagged = tagFirstSeen.computeIfAbsent(key, any -> now);
         Optional<Topology> topology = topologies.apply(key);
-        if (!seen.isLastCheckValid() || topology.isEmpty() || state.recoveries().servers().isFenced(key)) {
+        if (!seen.isLastCheckValid()
+                || topology.isEmpty()
+                || state.recoveries().servers().isFenced(key)) {
             return;
         }
         Instance server = seen.instance().orElseThrow();
@@ -93,7 +95,10 @@ public final class PendingSemiSync {
                         LOG.info("Enabled semi-sync on {}, which now has enough acknowledging replicas", key);
                         removeTag(key);
                     } else if (report instanceof OperationReport.Refused refused) {
-                        LOG.info("Semi-sync stays off on {} for now: {}", key, refused.refusal().sentence());
+                        LOG.info(
+                                "Semi-sync stays off on {} for now: {}",
+                                key,
+                                refused.refusal().sentence());
                     } else {
                         LOG.warn("Failed to enable semi-sync on {}; retrying", key, failure);
                     }

@@ -55,6 +55,14 @@ final class Promotions {
                 .map(recovery -> recovery.failure().key());
     }
 
+    /** Whether one of these running recoveries has committed to making the server a primary. */
+    static boolean isUnderWay(InstanceKey server, List<RecoveryRecord> running) {
+        return running.stream()
+                .filter(recovery -> recovery.kind().replacesHead())
+                .flatMap(recovery -> recovery.undertaking().stream())
+                .anyMatch(intent -> intent.successor().filter(server::equals).isPresent());
+    }
+
     /**
      * A server that failed before any probe saw it writable counts as having inherited semi-sync from the primary it
      * replaced. Its own successor would otherwise be asynchronous.

@@ -179,12 +179,14 @@ final class RecoveryDesk {
         return !stale.isEmpty();
     }
 
-    /** Whether it is still shown below the one that it has just replaced: the next look, ordered already, puts it right. */
+    /** Whether a server is still shown below the primary that it replaces or has replaced. Its next probe corrects that. */
     private boolean isMisplaced(InstanceKey key, Topology topology) {
+        RecoveryHistory history = history();
         return topology.member(key)
                 .map(Member::observation)
                 .filter(seen -> seen.above().isPresent())
-                .flatMap(seen -> Promotions.replacedBy(seen, history().involving(key)))
+                .filter(seen -> Promotions.isUnderWay(key, history.running())
+                        || Promotions.replacedBy(seen, history.involving(key)).isPresent())
                 .isPresent();
     }
 

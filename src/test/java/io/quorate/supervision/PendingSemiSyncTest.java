@@ -79,7 +79,9 @@ class PendingSemiSyncTest {
     }
 
     private Planned plan(String drawing) {
-        return requests.get(0).operation().plan(new Situation(Topologies.parse(drawing), OperationPolicy.DEFAULTS, NOW));
+        return requests.get(0)
+                .operation()
+                .plan(new Situation(Topologies.parse(drawing), OperationPolicy.DEFAULTS, NOW));
     }
 
     private boolean isTagged() {
@@ -93,7 +95,13 @@ class PendingSemiSyncTest {
         observe(FOLLOWED, NOW);
 
         assertThat(requests).hasSize(1);
-        assertThat(((Planned.Ready) plan(FOLLOWED)).plan().stages().get(0).strands().get(0).steps())
+        assertThat(((Planned.Ready) plan(FOLLOWED))
+                        .plan()
+                        .stages()
+                        .get(0)
+                        .strands()
+                        .get(0)
+                        .steps())
                 .containsExactly(
                         new Step.Perform(
                                 key("db1"),

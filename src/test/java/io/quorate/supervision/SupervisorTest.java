@@ -13,6 +13,7 @@ import io.quorate.log.Leadership;
 import io.quorate.model.ClusterFilter;
 import io.quorate.model.DetectionRecord;
 import io.quorate.model.InstanceKey;
+import io.quorate.model.Member;
 import io.quorate.model.Observation;
 import io.quorate.model.RecoveryKind;
 import io.quorate.model.RecoveryRecord;
@@ -30,6 +31,7 @@ import io.quorate.readmodel.ClusterNaming;
 import io.quorate.readmodel.FakeLog;
 import io.quorate.readmodel.LiveReadModel;
 import io.quorate.readmodel.NodeFacts;
+import io.quorate.readmodel.PastRecoveries;
 import io.quorate.readmodel.ProbeSamples;
 import io.quorate.recovery.plan.RecoveryPolicy;
 import io.quorate.recovery.run.Ended;
@@ -198,6 +200,27 @@ class SupervisorTest {
                 .isInstanceOfSatisfying(
                         Ended.Completed.class,
                         done -> assertThat(done.result().successor()).contains(Topologies.key("db3")));
+    }
+
+    @Test
+    void aSuccessorThatHangsDuringItsPromotionIsNotTakenForAnIntermediateSource() {
+        testIsOver.countDown();
+        String uid = new PastRecoveries(log).begun(RecoveryKind.PRIMARY, "db1");
+        log.propose(new RecoveryChange.RecordUndertaking(
+                uid, 1, new RecoveryRecord.Undertaking(List.of(), Optional.of(Topologies.key("db2")))));
+        Topology topology = Topologies.parse(DRAWING, clock.instant());
+        ActorRef<Supervisor.Command> supervisor = supervisor(topology);
+        TestProbe<Observation> reviewed = KIT.createTestProbe();
+
+        for (Member member : topology.members()) {
+            supervisor.tell(new Supervisor.Seen(member.observation(), Optional.of(reviewed.getRef())));
+            reviewed.receiveMessage();
+        }
+
+        reviewed.expectNoMessage(Duration.ofSeconds(1));
+        assertThat(log.state().recoveries().detections())
+                .extracting(detection -> detection.failure().key())
+                .doesNotContain(Topologies.key("db2"));
     }
 
     @Test

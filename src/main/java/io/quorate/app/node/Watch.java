@@ -1,6 +1,5 @@
 package io.quorate.app.node;
 
-import io.quorate.supervision.PendingSemiSync;
 import akka.actor.typed.ActorRef;
 import akka.actor.typed.Behavior;
 import akka.actor.typed.DispatcherSelector;
@@ -78,6 +77,7 @@ import io.quorate.settings.RecoveryKeys;
 import io.quorate.settings.TopologyKeys;
 import io.quorate.supervision.Environment;
 import io.quorate.supervision.LastKnownTopology;
+import io.quorate.supervision.PendingSemiSync;
 import io.quorate.supervision.RejoinWatch;
 import io.quorate.supervision.ReturnWatch;
 import io.quorate.supervision.SemiSyncReplicaRepair;

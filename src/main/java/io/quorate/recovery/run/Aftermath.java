@@ -1,18 +1,17 @@
 package io.quorate.recovery.run;
 
-import io.quorate.statemachine.NoteChange;
-import io.quorate.model.SemiSyncSettings;
-import java.util.Map;
 import io.quorate.model.Downtime;
 import io.quorate.model.FailureSummary;
 import io.quorate.model.Instance;
 import io.quorate.model.InstanceKey;
 import io.quorate.model.Member;
+import io.quorate.model.SemiSyncSettings;
 import io.quorate.recovery.plan.RecoveryPolicy;
 import io.quorate.statemachine.Change;
 import io.quorate.statemachine.ClusterBook;
 import io.quorate.statemachine.ClusterChange.Follow;
 import io.quorate.statemachine.FormerNames;
+import io.quorate.statemachine.NoteChange;
 import io.quorate.statemachine.NoteChange.BeginDowntime;
 import io.quorate.statemachine.NoteChange.EndDowntime;
 import io.quorate.statemachine.RecoveryChange.PublishSuccessor;
@@ -22,6 +21,7 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
+import java.util.Map;
 import java.util.SortedMap;
 import java.util.SortedSet;
 import java.util.TreeMap;

@@ -1,15 +1,14 @@
 package io.quorate.recovery.run;
 
-import io.quorate.statemachine.NoteChange;
-import io.quorate.model.SemiSyncSettings;
-import io.quorate.model.SemiSync;
-import io.quorate.model.Instance;
 import io.quorate.analysis.StallPolicy;
 import io.quorate.model.BinlogCoordinates;
+import io.quorate.model.Instance;
 import io.quorate.model.InstanceKey;
 import io.quorate.model.Member;
 import io.quorate.model.PrimaryRole;
 import io.quorate.model.RecoveryRecord;
+import io.quorate.model.SemiSync;
+import io.quorate.model.SemiSyncSettings;
 import io.quorate.model.Topology;
 import io.quorate.operations.executor.ServerStepsReport;
 import io.quorate.operations.plan.EventHandover;
@@ -25,6 +24,7 @@ import io.quorate.recovery.plan.RecoveryPlan;
 import io.quorate.recovery.plan.RecoveryPolicy;
 import io.quorate.recovery.plan.RestartedReplicas;
 import io.quorate.recovery.run.Repair.Repaired;
+import io.quorate.statemachine.NoteChange;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -103,7 +103,9 @@ final class Regrouping {
             return;
         }
         place.agree(List.of(new NoteChange.PutTag(
-                successor, SemiSyncSettings.PENDING_TAG, SemiSyncSettings.of(old.get()).toTag())));
+                successor,
+                SemiSyncSettings.PENDING_TAG,
+                SemiSyncSettings.of(old.get()).toTag())));
         if (!isResumed) {
             String warning = successor + " commits without semi-sync until it has the plugins and enough acknowledging"
                     + " replicas; semi-sync is then enabled, unless you remove its tag " + SemiSyncSettings.PENDING_TAG;

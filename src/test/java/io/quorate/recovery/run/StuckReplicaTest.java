@@ -1,8 +1,5 @@
 package io.quorate.recovery.run;
 
-import java.util.TreeMap;
-import java.util.Map;
-import io.quorate.model.SemiSyncSettings;
 import static io.quorate.model.Topologies.key;
 import static io.quorate.recovery.run.Incident.result;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -14,6 +11,7 @@ import io.quorate.model.ClusterFilter;
 import io.quorate.model.ProbeFailure;
 import io.quorate.model.RecoveryKind;
 import io.quorate.model.RecoveryRecord;
+import io.quorate.model.SemiSyncSettings;
 import io.quorate.model.ServerStatus;
 import io.quorate.model.ServerStatus.State;
 import io.quorate.model.Topologies;
@@ -29,7 +27,9 @@ import io.quorate.statemachine.NoteChange;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutorService;
