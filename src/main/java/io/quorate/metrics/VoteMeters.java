@@ -41,6 +41,14 @@ final class VoteMeters {
                         entry.isImpaired());
                 entry.probedServers()
                         .ifPresent(count -> gauges.set("node.probed.servers", "Servers assigned to this node.", count));
+            } else {
+                entry.clockSkew()
+                        .ifPresent(skew -> gauges.set(
+                                "node.clock.skew.seconds",
+                                "How far another node's wall clock is ahead of this node's.",
+                                skew.toMillis() / 1000.0,
+                                "peer",
+                                entry.node().id()));
             }
         }
     }

@@ -2,6 +2,7 @@ package io.quorate.api.v2;
 
 import io.quorate.model.nodes.NodesReport;
 import io.quorate.model.nodes.PeerNode;
+import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 
@@ -44,7 +45,10 @@ public record NodesDocument(
             @Says("The number of servers assigned to it.") Optional<Integer> probedServers,
 
             @Says("The same as a fraction of all servers; 0 when unknown.")
-            double probeShare) {
+            double probeShare,
+
+            @Says("How far its wall clock is ahead of the answering node's; negative if it is behind.")
+            Optional<Long> clockSkewMillis) {
 
         static NodeStatus of(NodesReport.Entry entry, NodesReport report) {
             PeerNode node = entry.node();
@@ -62,7 +66,8 @@ public record NodesDocument(
                     entry.probedServers(),
                     entry.probedServers()
                             .map(count -> Math.min(1.0, (double) count / Math.max(1, report.servers())))
-                            .orElse(0.0));
+                            .orElse(0.0),
+                    entry.clockSkew().map(Duration::toMillis));
         }
     }
 

@@ -2,12 +2,16 @@ package io.quorate.app.process;
 
 import io.quorate.model.NodeClock;
 import io.quorate.model.WallTime;
+import java.time.Duration;
 import java.time.InstantSource;
+import java.util.function.Consumer;
 
 /** The one {@link NodeClock} of this process. */
 public final class ProcessClock {
 
     private static final NodeClock CLOCK = new NodeClock(InstantSource.system(), System::nanoTime);
+
+    private static volatile Consumer<Duration> shifter = by -> {};
 
     static {
         WallTime.follow(CLOCK::wallClockAhead);
@@ -17,5 +21,15 @@ public final class ProcessClock {
 
     public static NodeClock get() {
         return CLOCK;
+    }
+
+    /** Asks for the clock to be moved, which restarts the node. Has no effect unless the process runs one node only. */
+    public static void requestShift(Duration by) {
+        shifter.accept(by);
+    }
+
+    /** @param handler must not block */
+    public static void onShiftRequest(Consumer<Duration> handler) {
+        shifter = handler;
     }
 }

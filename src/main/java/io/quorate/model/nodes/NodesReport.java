@@ -4,6 +4,7 @@ import io.quorate.model.InstanceKey;
 import io.quorate.model.Member;
 import io.quorate.model.ProbeFailure;
 import io.quorate.model.Topology;
+import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -45,8 +46,30 @@ public record NodesReport(
      *
      * @param probedServers the number of servers assigned to the node; empty when it does not answer
      * @param isImpaired whether it cannot reach most servers while a majority of the nodes can
+     * @param clockSkew how far its wall clock is ahead of this node's; empty when unknown
+     * @param countsOtherTime whether its {@link io.quorate.model.NodeClock} is far from this node's
      */
-    public record Entry(PeerNode node, Optional<Integer> probedServers, boolean isImpaired) {
+    public record Entry(
+            PeerNode node,
+            Optional<Integer> probedServers,
+            boolean isImpaired,
+            Optional<Duration> clockSkew,
+            boolean countsOtherTime) {
+
+        /** Well above the error of the measurement. */
+        private static final Duration NOTABLE_SKEW = Duration.ofSeconds(5);
+
+        /** A node whose clocks are unknown. */
+        public Entry(PeerNode node, Optional<Integer> probedServers, boolean isImpaired) {
+            this(node, probedServers, isImpaired, Optional.empty(), false);
+        }
+
+        /** Whether its wall clock differs from this node's by enough for a warning. */
+        public boolean isSkewed() {
+            return clockSkew
+                    .filter(skew -> skew.abs().compareTo(NOTABLE_SKEW) >= 0)
+                    .isPresent();
+        }
 
         public boolean canVote() {
             return node.isVoter() && probedServers.isPresent() && !isImpaired;
@@ -85,7 +108,7 @@ public record NodesReport(
         return tallies.stream().filter(tally -> tally.server().equals(server)).findFirst();
     }
 
-    /** Conditions that delay detection or reduce the protection by votes. */
+    /** Conditions that delay detection, reduce the protection by votes, or concern the clocks. */
     public List<String> warnings() {
         List<String> warnings = new ArrayList<>();
         if (isOverloaded) {
@@ -102,6 +125,17 @@ public record NodesReport(
             if (entry.isImpaired()) {
                 warnings.add("Node " + entry.node().id()
                         + " cannot reach most servers, so it cannot confirm failures. Check its network and load.");
+            }
+            if (entry.isSkewed()) {
+                warnings.add("The wall clock of node " + entry.node().id() + " is "
+                        + (entry.clockSkew().orElseThrow().isNegative() ? "behind" : "ahead of") + " that of node "
+                        + self
+                        + ", so they show different times. Check the time synchronization of both hosts.");
+            }
+            if (entry.countsOtherTime()) {
+                warnings.add("Nodes " + entry.node().id() + " and " + self
+                        + " count time from different wall-clock readings, so they disagree on when downtimes and recovery blocks end."
+                        + " If this warning stays, synchronize the clocks and restart the nodes.");
             }
         }
         return warnings;

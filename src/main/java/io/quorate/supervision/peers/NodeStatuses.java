@@ -1,10 +1,14 @@
 package io.quorate.supervision.peers;
 
+import com.fasterxml.jackson.annotation.JsonUnwrapped;
 import io.quorate.log.peer.PeerChannel;
 import io.quorate.model.nodes.PeerNode;
 import io.quorate.model.nodes.ProbePlan;
 import io.quorate.model.nodes.Tally;
+import java.io.UncheckedIOException;
 import java.time.Duration;
+import java.time.Instant;
+import java.time.InstantSource;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -32,12 +36,24 @@ final class NodeStatuses {
             ProbePlan plan,
             List<Tally> tallies) {}
 
+    /** The clocks are additional fields of the status, which older versions neither send nor read. */
+    private record Reply(
+            @JsonUnwrapped Status status, @JsonUnwrapped PeerClocks.Reading clocks) {}
+
     private final PeerChannel channel;
+    private final PeerClocks clocks;
+    private final InstantSource clock;
     private final Map<String, Status> latest = new ConcurrentHashMap<>();
     private final Set<String> outstanding = ConcurrentHashMap.newKeySet();
 
-    NodeStatuses(PeerChannel channel) {
+    NodeStatuses(PeerChannel channel, PeerClocks clocks, InstantSource clock) {
         this.channel = channel;
+        this.clocks = clocks;
+        this.clock = clock;
+    }
+
+    byte[] reply(Status own) {
+        return PeerCodec.encode(new Reply(own, clocks.own()));
     }
 
     void refresh(List<PeerNode> nodes, Status own) {
@@ -48,6 +64,7 @@ final class NodeStatuses {
                 .toList();
         latest.keySet().removeIf(id -> !id.equals(channel.self()) && !others.contains(id));
         latest.put(channel.self(), own);
+        clocks.retain(others);
         others.forEach(this::request);
     }
 
@@ -55,16 +72,29 @@ final class NodeStatuses {
         if (!outstanding.add(node)) {
             return;
         }
+        Instant askedAt = clock.instant();
         channel.ask(node, TOPIC, new byte[0], TIMEOUT)
-                .thenApply(reply -> PeerCodec.decode(reply, Status.class))
+                .thenApply(reply -> {
+                    readClocks(node, reply, askedAt);
+                    return PeerCodec.decode(reply, Status.class);
+                })
                 .whenComplete((status, failure) -> {
                     if (failure == null) {
                         latest.put(node, status);
                     } else {
                         latest.remove(node);
+                        clocks.forget(node);
                     }
                     outstanding.remove(node);
                 });
+    }
+
+    private void readClocks(String node, byte[] reply, Instant askedAt) {
+        try {
+            clocks.record(node, PeerCodec.decode(reply, PeerClocks.Reading.class), askedAt);
+        } catch (UncheckedIOException olderVersion) {
+            clocks.forget(node);
+        }
     }
 
     Optional<Status> of(String node) {

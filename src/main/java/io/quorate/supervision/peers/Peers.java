@@ -33,6 +33,10 @@ public final class Peers {
     private static final Logger LOG = LoggerFactory.getLogger(Peers.class);
     private static final int STATUS_TICKS = 5;
     private static final int IDLE_STATUS_TICKS = 25;
+
+    /** After a start, the status is exchanged often, so that a wrong clock is noticed before this node may lead. */
+    private static final int START_TICKS = 50;
+
     private static final int TALLIES_IN_STATUS = 200;
 
     /** A preferred leader takes leadership back, so an impaired one must not yield continuously. */
@@ -55,6 +59,9 @@ public final class Peers {
         default boolean isOverloaded() {
             return false;
         }
+
+        /** Restarts this node with its clock moved by so much. Called again with each exchange until that happens. */
+        default void shiftClock(Duration by) {}
     }
 
     private final PeerChannel channel;
@@ -63,6 +70,7 @@ public final class Peers {
     private final InstantSource clock;
     private final LocalProbes probes;
     private final ResultReader results;
+    private final PeerClocks clocks;
     private final NodeStatuses statuses;
     private final Voting voting;
     private final LeaderReach reach;
@@ -80,7 +88,8 @@ public final class Peers {
         this.probes = new LocalProbes(channel.self(), settings.get().sharesProbes(), clock.instant());
         this.results = new ResultReader(channel, host::offer, clock);
         this.reach = new LeaderReach(channel, probes);
-        this.statuses = new NodeStatuses(channel);
+        this.clocks = new PeerClocks(clock);
+        this.statuses = new NodeStatuses(channel, clocks, clock);
         this.voting = new Voting(channel, settings, host::leadership, () -> impaired, audit, clock);
     }
 
@@ -89,7 +98,7 @@ public final class Peers {
         reach.serve();
         channel.serve(
                 NodeStatuses.TOPIC,
-                request -> CompletableFuture.completedFuture(PeerCodec.encode(status(channel.nodes()))));
+                request -> CompletableFuture.completedFuture(statuses.reply(status(channel.nodes()))));
         channel.serve(
                 Voting.TOPIC,
                 request -> host.check(PeerCodec.decode(request, InstanceKey.class))
@@ -119,7 +128,8 @@ public final class Peers {
 
     public synchronized void tick() {
         probes.tick(clock.instant());
-        if (ticks++ % (probes.isShared() || settings.get().votes() ? STATUS_TICKS : IDLE_STATUS_TICKS) == 0) {
+        boolean isBusy = probes.isShared() || settings.get().votes() || ticks < START_TICKS;
+        if (ticks++ % (isBusy ? STATUS_TICKS : IDLE_STATUS_TICKS) == 0) {
             exchangeStatus();
         }
         voting.tick();
@@ -139,6 +149,7 @@ public final class Peers {
         List<PeerNode> nodes = channel.nodes();
         statuses.refresh(nodes, status(nodes));
         impaired = statuses.impaired(nodes);
+        clocks.correction(nodes).ifPresent(host::shiftClock);
         if (host.leadership().isLeader()) {
             lead(nodes);
         } else {
@@ -212,6 +223,8 @@ public final class Peers {
         Optional<Integer> assigned = node.id().equals(channel.self())
                 ? Optional.of(probes.assigned())
                 : statuses.of(node.id()).map(NodeStatuses.Status::assigned);
-        return new NodesReport.Entry(node, assigned, impaired.contains(node.id()));
+        Optional<Duration> skew =
+                node.id().equals(channel.self()) ? Optional.of(Duration.ZERO) : clocks.skew(node.id());
+        return new NodesReport.Entry(node, assigned, impaired.contains(node.id()), skew, clocks.deviates(node.id()));
     }
 }

@@ -51,17 +51,20 @@ final class FakePeers {
         boolean isUp = true;
         boolean isReachable = true;
         int yields;
+        Duration clockAhead;
+        Optional<Duration> shift = Optional.empty();
         private final int number;
         private final Map<String, PeerChannel.Handler> handlers = new HashMap<>();
 
         FakeNode(int number, PeerSettings settings) {
             this.number = number;
+            this.clockAhead = Duration.ofHours(number);
             peers = new Peers(this, this, () -> settings, (type, key, by, message) -> audited.add(type), this::time);
             peers.serve();
         }
 
         Instant time() {
-            return now.plus(Duration.ofHours(number));
+            return now.plus(clockAhead);
         }
 
         @Override
@@ -114,6 +117,11 @@ final class FakePeers {
         @Override
         public void offer(Observation result) {
             offered.add(result);
+        }
+
+        @Override
+        public void shiftClock(Duration by) {
+            shift = Optional.of(by);
         }
 
         @Override
