@@ -3,6 +3,11 @@ package io.quorate.api;
 import com.fasterxml.jackson.core.JsonGenerator;
 import io.quorate.log.GroupStatus;
 import io.quorate.log.GroupStatus.MemberStatus;
+import io.quorate.model.WallTime;
+import io.quorate.model.nodes.HealthProblem;
+import io.quorate.model.nodes.MemberHealth;
+import io.quorate.model.nodes.ServiceHealth;
+import io.quorate.readmodel.NodeFacts;
 import java.io.IOException;
 import java.time.Duration;
 import java.time.Instant;
@@ -18,13 +23,18 @@ public final class GroupJson {
 
     /** What {@code raft-status} always told. */
     public static Json.Body raftStatus(
-            GroupStatus status, String bind, String advertise, String leaderAddress, List<String> peers) {
+            GroupStatus status,
+            boolean isHealthy,
+            String bind,
+            String advertise,
+            String leaderAddress,
+            List<String> peers) {
         return json -> {
             json.writeStartObject();
             json.writeStringField("RaftBind", bind);
             json.writeStringField("RaftAdvertise", advertise);
             json.writeStringField("State", status.role());
-            json.writeBooleanField("Healthy", status.healthy());
+            json.writeBooleanField("Healthy", isHealthy);
             json.writeBooleanField(
                     "IsPartOfQuorum", status.healthy() && status.leader().isPresent());
             json.writeStringField("Leader", leaderAddress);
@@ -35,7 +45,9 @@ public final class GroupJson {
     }
 
     /** Everything this node knows. What is not known is null. */
-    public static Json.Body full(GroupStatus status, String bind, String advertise, Optional<Instant> leadingSince) {
+    public static Json.Body full(
+            GroupStatus status, NodeFacts node, String bind, String advertise, Optional<Instant> leadingSince) {
+        ServiceHealth health = node.health().get();
         return json -> {
             json.writeStartObject();
             writeKnown(json, "group", status.groupId());
@@ -43,15 +55,17 @@ public final class GroupJson {
             json.writeStringField("bind", bind);
             json.writeStringField("advertise", advertise);
             json.writeStringField("role", status.role());
-            json.writeBooleanField("healthy", status.healthy());
+            json.writeBooleanField("healthy", status.healthy() && node.isHealthy());
             json.writeNumberField("term", status.term());
             writeLeader(json, status, leadingSince);
             writeLog(json, status);
             json.writeNumberField("pendingProposals", status.pendingProposals());
             writeDisk(json, status.disk());
             writeKnown(json, "removed", status.removed());
+            writeProblems(json, Optional.of(health.problems()));
+            json.writeNumberField("survivableFailures", health.survivableFailures());
             json.writeFieldName("members");
-            Json.writeArray(json, status.members(), (out, member) -> writeMember(out, status, member));
+            Json.writeArray(json, status.members(), (out, member) -> writeMember(out, status, member, health));
             json.writeEndObject();
         };
     }
@@ -60,7 +74,7 @@ public final class GroupJson {
             throws IOException {
         writeKnown(json, "leader", status.leader());
         writeKnown(json, "leaderUri", status.leaderUri());
-        writeKnown(json, "leadingSince", since.map(Instant::toString));
+        writeKnown(json, "leadingSince", since.map(WallTime::text));
         writeKnownNumber(json, "lastContactMillis", status.lastContact().map(Duration::toMillis));
     }
 
@@ -114,7 +128,8 @@ public final class GroupJson {
                 .reduce(status.lastIndex(), Math::max);
     }
 
-    private static void writeMember(JsonGenerator json, GroupStatus status, MemberStatus member) throws IOException {
+    private static void writeMember(JsonGenerator json, GroupStatus status, MemberStatus member, ServiceHealth health)
+            throws IOException {
         json.writeStartObject();
         json.writeStringField("id", member.id());
         json.writeStringField("address", member.address());
@@ -133,6 +148,21 @@ public final class GroupJson {
             json.writeStringField(label.getKey(), label.getValue());
         }
         json.writeEndObject();
+        writeProblems(json, health.member(member.id()).flatMap(MemberHealth::problems));
         json.writeEndObject();
+    }
+
+    private static void writeProblems(JsonGenerator json, Optional<List<HealthProblem>> problems) throws IOException {
+        json.writeFieldName("problems");
+        if (problems.isEmpty()) {
+            json.writeNull();
+            return;
+        }
+        Json.writeArray(json, problems.get(), (out, problem) -> {
+            out.writeStartObject();
+            out.writeStringField("code", problem.code().apiName());
+            out.writeStringField("message", problem.message());
+            out.writeEndObject();
+        });
     }
 }

@@ -2,6 +2,7 @@ package io.quorate.api;
 
 import com.fasterxml.jackson.core.JsonGenerator;
 import io.quorate.log.GroupStatus;
+import io.quorate.model.nodes.HealthProblem;
 import java.io.IOException;
 import java.time.Instant;
 import java.util.List;
@@ -31,7 +32,8 @@ public record HealthJson(
         Optional<Membership> membership,
         List<GroupStatus.MemberStatus> backendNodes,
         List<Store> stores,
-        boolean isObserveOnly)
+        boolean isObserveOnly,
+        List<HealthProblem> problems)
         implements Json.Body {
 
     /**
@@ -96,6 +98,15 @@ public record HealthJson(
         }
         if (isObserveOnly) {
             json.writeBooleanField("ObserveOnly", true);
+        }
+        if (!problems.isEmpty()) {
+            json.writeFieldName("Problems");
+            Json.writeArray(json, problems, (out, problem) -> {
+                out.writeStartObject();
+                out.writeStringField("Code", problem.code().apiName());
+                out.writeStringField("Message", problem.message());
+                out.writeEndObject();
+            });
         }
         if (!stores.isEmpty()) {
             writeStores(json);

@@ -58,10 +58,31 @@ final class ReadinessText {
         answer.path("idleEntries")
                 .forEach(entry -> lines.addAll(Paragraph.lines(
                         "unmatched filter ", entry.path("sentence").asText())));
+        addNodes(lines, answer.path("nodes"));
         if (answer.has("summary")) {
             addDetails(lines, answer);
         }
         return lines;
+    }
+
+    private static void addNodes(List<String> lines, JsonNode nodes) {
+        if (!nodes.isObject()) {
+            return;
+        }
+        int spare = nodes.path("survivableFailures").asInt();
+        String outlook = nodes.path("canFailOver").asBoolean()
+                ? "the service survives " + (spare == 0 ? "no" : spare) + " more node "
+                        + (spare > 1 ? "failures" : "failure")
+                : "no failover is possible";
+        lines.addAll(Paragraph.lines(
+                "Quorate nodes: ",
+                nodes.path("able").asInt() + " of " + nodes.path("total").asInt() + " can run a failover; " + outlook));
+        for (JsonNode node : nodes.path("unable")) {
+            List<String> codes = node.path("problems").findValuesAsText("code");
+            lines.addAll(Paragraph.lines(
+                    "  ",
+                    node.path("id").asText() + ": " + (codes.isEmpty() ? "no contact" : String.join(", ", codes))));
+        }
     }
 
     private void addCluster(List<String> lines, JsonNode cluster) {

@@ -4,6 +4,7 @@ import io.quorate.hooks.HookPoint.AfterFailure;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
@@ -74,6 +75,22 @@ public final class HookRunner {
         HookResult result = HookResult.of(point, outcomes);
         listener.accept(new HookEvent.ListFinished(result));
         return result;
+    }
+
+    public boolean usesShell() {
+        return ShellTrial.isNeeded(settings);
+    }
+
+    /**
+     * Runs an empty script as a hook. Blocks.
+     *
+     * @throws IllegalStateException with the cause and the remedy, if that fails
+     */
+    public void requireShell() {
+        Optional<String> failure = ShellTrial.failure(settings);
+        if (failure.isPresent()) {
+            throw new IllegalStateException(failure.get());
+        }
     }
 
     private HookOutcome run(Hook hook, HookValues values, Consumer<HookEvent> listener) {

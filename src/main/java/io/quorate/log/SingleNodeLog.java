@@ -218,6 +218,12 @@ public final class SingleNodeLog implements ReplicatedLog {
         onLeadership.forEach(listener -> listener.accept(next));
     }
 
+    /** Counts the proposals since the start. */
+    public LogProgress progress() {
+        long proposed = numbers.get();
+        return new LogProgress(proposed - underWay.size(), proposed);
+    }
+
     /** This node as a group of one. */
     public Group group() {
         return new LoneGroup(node, this);

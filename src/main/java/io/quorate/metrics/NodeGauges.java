@@ -4,6 +4,9 @@ import io.quorate.log.GroupStatus;
 import io.quorate.log.Leadership;
 import io.quorate.log.StoreQuota;
 import io.quorate.log.StoreUsage;
+import io.quorate.model.WallTime;
+import io.quorate.model.nodes.HealthProblem;
+import io.quorate.model.nodes.ServiceHealth;
 import io.quorate.readmodel.NodeFacts;
 import io.quorate.readmodel.PublishingFacts;
 import io.quorate.service.port.LocalMember;
@@ -29,6 +32,7 @@ final class NodeGauges {
         ClusterState state = ports.readModel().state();
         gauges.set("node.version", "Always 1.", 1, "version", node.version());
         gauges.flag("node.healthy", "Whether the node passes its health check.", node.isHealthy());
+        health(node.health().get());
         gauges.flag("node.leader", "Whether this node is the leader.", leadership.isLeader());
         gauges.flag(
                 "node.has.leader",
@@ -49,6 +53,21 @@ final class NodeGauges {
                 .ifPresent(seat -> raft(seat.group().status(), leadership.isLeader()));
     }
 
+    private void health(ServiceHealth health) {
+        for (HealthProblem.Code code : HealthProblem.Code.values()) {
+            gauges.flag(
+                    "node.problem",
+                    "Whether the node fails this health check.",
+                    health.problems().stream().anyMatch(problem -> problem.code() == code),
+                    "code",
+                    code.apiName());
+        }
+        gauges.set(
+                "survivable.node.failures",
+                "How many more nodes may fail before no failover is possible.",
+                health.survivableFailures());
+    }
+
     private void publishing(PublishingFacts store) {
         String[] labels = {"store", store.store()};
         gauges.set("kv.pending.entries", "Entries not yet written to the store.", store.pending(), labels);
@@ -61,7 +80,7 @@ final class NodeGauges {
                 .ifPresent(at -> gauges.set(
                         "kv.last.success.timestamp.seconds",
                         "When the store was last up to date.",
-                        at.getEpochSecond(),
+                        WallTime.of(at).getEpochSecond(),
                         labels));
     }
 

@@ -5,12 +5,14 @@ import io.quorate.api.v2.ReadinessDocument.FleetReadiness;
 import io.quorate.api.v2.WhyDocument;
 import io.quorate.log.Leadership;
 import io.quorate.model.nodes.NodesReport;
+import io.quorate.model.nodes.ServiceHealth;
 import io.quorate.operations.executor.PlanPreview;
 import io.quorate.operations.plan.Preview;
 import io.quorate.readmodel.ClusterView;
 import io.quorate.readmodel.FleetView;
 import io.quorate.readmodel.ReadModel;
 import io.quorate.recovery.plan.RecoveryGate;
+import io.quorate.recovery.plan.outlook.Defect;
 import io.quorate.recovery.plan.outlook.Outlook;
 import io.quorate.recovery.plan.outlook.Outlooks;
 import io.quorate.recovery.plan.outlook.Readiness;
@@ -52,6 +54,7 @@ public final class LiveReadiness implements ReadinessQueries {
             Notes notes,
             ClusterBook clusters,
             Leadership leadership,
+            Optional<Defect> ofLeader,
             Instant until,
             FleetReadiness answer) {
 
@@ -96,8 +99,11 @@ public final class LiveReadiness implements ReadinessQueries {
 
     @Override
     public Optional<ReadinessDocument> readiness(ClusterView cluster) {
-        Readiness readiness = Readiness.of(outlooks(cluster, nodes(), clock.instant()));
-        return Optional.of(ReadinessDocument.of(readiness, outlook -> steps(outlook, cluster)));
+        ServiceHealth health = health();
+        Readiness readiness = LeaderAbility.applied(
+                LeaderAbility.defect(health), Readiness.of(outlooks(cluster, nodes(), clock.instant())));
+        return Optional.of(ReadinessDocument.of(readiness, outlook -> steps(outlook, cluster))
+                .withNodes(health));
     }
 
     /** The outlook of each current failure. */
@@ -119,7 +125,7 @@ public final class LiveReadiness implements ReadinessQueries {
         Outlooks outlooks = outlooks(cluster, report, now);
         List<Outlook> failures = outlooks.present();
         return Optional.of(WhyDocument.of(
-                        Readiness.of(outlooks),
+                        LeaderAbility.applied(LeaderAbility.defect(health()), Readiness.of(outlooks)),
                         Stream.concat(
                                         Remarks.of(cluster, failures, readModel.view(), now).stream(),
                                         report.warnings().stream())
@@ -134,23 +140,27 @@ public final class LiveReadiness implements ReadinessQueries {
     @Override
     public synchronized FleetReadiness readiness(FleetView fleet) {
         Instant now = clock.instant();
-        Optional<Kept> still = kept.filter(k -> k.holds(readModel, now));
+        ServiceHealth health = health();
+        Optional<Defect> ofLeader = LeaderAbility.defect(health);
+        Optional<Kept> still =
+                kept.filter(k -> k.holds(readModel, now) && k.ofLeader().equals(ofLeader));
         if (still.isPresent()) {
-            return still.get().answer();
+            return still.get().answer().withNodes(health);
         }
         ClusterState state = readModel.state();
         Leadership leadership = readModel.leadership();
-        FleetReadiness answer = ask(fleet, now);
+        FleetReadiness answer = ask(fleet, ofLeader, now);
         Instant end = clock.instant();
         Instant until = end.plus(Duration.between(now, end).multipliedBy(PAUSE));
-        kept = Optional.of(new Kept(state.recoveries(), state.notes(), state.clusters(), leadership, until, answer));
-        return answer;
+        kept = Optional.of(
+                new Kept(state.recoveries(), state.notes(), state.clusters(), leadership, ofLeader, until, answer));
+        return answer.withNodes(health);
     }
 
-    private FleetReadiness ask(FleetView fleet, Instant now) {
+    private FleetReadiness ask(FleetView fleet, Optional<Defect> ofLeader, Instant now) {
         NodesReport report = nodes();
         List<Readiness> clusters = fleet.clusters().stream()
-                .map(cluster -> Readiness.of(outlooks(cluster, report, now)))
+                .map(cluster -> LeaderAbility.applied(ofLeader, Readiness.of(outlooks(cluster, report, now))))
                 .toList();
         return FleetReadiness.of(now, clusters, filters.get().idle(fleet));
     }
@@ -172,6 +182,10 @@ public final class LiveReadiness implements ReadinessQueries {
                         now,
                         report),
                 (topology, failed) -> GroupNeighbours.added(topology, failed, readModel.view()));
+    }
+
+    private ServiceHealth health() {
+        return readModel.node().health().get();
     }
 
     private Optional<String> leader() {

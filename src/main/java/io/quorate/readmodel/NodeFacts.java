@@ -1,8 +1,11 @@
 package io.quorate.readmodel;
 
+import io.quorate.model.nodes.HealthProblem;
+import io.quorate.model.nodes.ServiceHealth;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Supplier;
 
 /**
  * Who this node is, and how it fares.
@@ -11,6 +14,7 @@ import java.util.Optional;
  * @param database where it keeps its state: a file, or {@code host:port}
  * @param trouble why it is not healthy, one sentence; empty when it is
  * @param stores outside in which it publishes heads of clusters; one that fails makes no node unhealthy
+ * @param health the results of all nodes' health checks, computed when asked for
  */
 public record NodeFacts(
         String hostname,
@@ -20,10 +24,24 @@ public record NodeFacts(
         Instant startedAt,
         Optional<String> trouble,
         List<PublishingFacts> stores,
-        boolean isObserveOnly) {
+        boolean isObserveOnly,
+        Supplier<ServiceHealth> health) {
 
     public NodeFacts {
         stores = List.copyOf(stores);
+    }
+
+    /** For a node that runs no health checks. */
+    public NodeFacts(
+            String hostname,
+            String token,
+            String version,
+            String database,
+            Instant startedAt,
+            Optional<String> trouble,
+            List<PublishingFacts> stores,
+            boolean isObserveOnly) {
+        this(hostname, token, version, database, startedAt, trouble, stores, isObserveOnly, () -> ServiceHealth.SINGLE);
     }
 
     /** Of a node that publishes nowhere. */
@@ -39,7 +57,21 @@ public record NodeFacts(
 
     /** The same with how these stores fare. */
     public NodeFacts publishingIn(List<PublishingFacts> others) {
-        return new NodeFacts(hostname, token, version, database, startedAt, trouble, others, isObserveOnly);
+        return new NodeFacts(hostname, token, version, database, startedAt, trouble, others, isObserveOnly, health);
+    }
+
+    /** Only a problem that keeps the node from serving requests makes it unhealthy. */
+    public NodeFacts withHealth(List<HealthProblem> problems, Supplier<ServiceHealth> all) {
+        Optional<String> worst = problems.stream()
+                .filter(HealthProblem::preventsRequests)
+                .map(HealthProblem::message)
+                .findFirst();
+        return new NodeFacts(hostname, token, version, database, startedAt, worst, stores, isObserveOnly, all);
+    }
+
+    /** The checks that this node fails. */
+    public List<HealthProblem> problems() {
+        return health.get().problems();
     }
 
     public boolean isHealthy() {

@@ -147,11 +147,11 @@ class GroupEndpointsTest {
         assertThat(node.get("/api/v2/raft").json().get("leader").isNull()).isTrue();
         JsonNode third = all.get("members").get(2);
         assertThat(third.toString())
-                .isEqualTo(
-                        "{\"id\":\"n3\",\"address\":\"10.0.0.3:10008\",\"httpUri\":\"http://10.0.0.3:3000\","
-                                + "\"leads\":false,\"voter\":true,\"admitted\":true,\"active\":false,"
-                                + "\"lastContactMillis\":90000,\"priority\":50,"
-                                + "\"matchIndex\":41,\"behind\":1,\"version\":\"1.0\",\"labels\":{\"hostname\":\"machine-n3\",\"version\":\"1.0\"}}");
+                .isEqualTo("{\"id\":\"n3\",\"address\":\"10.0.0.3:10008\",\"httpUri\":\"http://10.0.0.3:3000\","
+                        + "\"leads\":false,\"voter\":true,\"admitted\":true,\"active\":false,"
+                        + "\"lastContactMillis\":90000,\"priority\":50,"
+                        + "\"matchIndex\":41,\"behind\":1,\"version\":\"1.0\",\"labels\":{\"hostname\":\"machine-n3\",\"version\":\"1.0\"},"
+                        + "\"problems\":null}");
     }
 
     @Test

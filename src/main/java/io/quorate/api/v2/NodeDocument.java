@@ -3,6 +3,7 @@ package io.quorate.api.v2;
 import io.quorate.log.Leadership;
 import io.quorate.readmodel.NodeFacts;
 import java.time.Instant;
+import java.util.List;
 import java.util.Optional;
 
 /** The node that was asked. */
@@ -19,7 +20,10 @@ public record NodeDocument(
         @Says("Grows with each new leadership.") long epoch,
 
         @Says("Whether ObserveOnly keeps the node from changing anything.")
-        boolean isObserveOnly) {
+        boolean isObserveOnly,
+
+        @Says("The health checks that the node fails, worst first. Not every one makes it unhealthy.")
+        List<NodeProblem> problems) {
 
     public static NodeDocument of(NodeFacts node, Leadership leadership) {
         return new NodeDocument(
@@ -32,6 +36,7 @@ public record NodeDocument(
                 leadership.isLeader(),
                 leadership.leader(),
                 leadership.epoch(),
-                node.isObserveOnly());
+                node.isObserveOnly(),
+                NodeProblem.of(node.problems()));
     }
 }

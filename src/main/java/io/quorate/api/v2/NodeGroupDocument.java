@@ -30,6 +30,12 @@ public record NodeGroupDocument(
         @Says("Why this node was removed; null while it is a member.")
         Optional<String> removed,
 
+        @Says("The health checks that the responding node fails, worst first.")
+        List<NodeProblem> problems,
+
+        @Says("How many more nodes may fail before no failover is possible.")
+        int survivableFailures,
+
         List<GroupMember> members) {
 
     /** What the node has of the log. */
@@ -66,7 +72,10 @@ public record NodeGroupDocument(
             Optional<Long> behind,
 
             Optional<String> version,
-            Map<String, String> labels) {}
+            Map<String, String> labels,
+
+            @Says("The health checks that the member fails; null if it has not reported.")
+            Optional<List<NodeProblem>> problems) {}
 
     /** A change of the group was carried out. */
     @Says("A completed change to the Raft cluster.")

@@ -1,6 +1,7 @@
 package io.quorate.api.v2;
 
 import io.quorate.analysis.StallPolicy;
+import io.quorate.model.nodes.ServiceHealth;
 import io.quorate.operations.plan.Preview;
 import io.quorate.recovery.plan.gate.Check;
 import io.quorate.recovery.plan.gate.Gate;
@@ -24,7 +25,8 @@ public record ReadinessDocument(
         @Says("The prediction for the primary; null if none is known.")
         Optional<OutlookDocument> primary,
 
-        @Says("The predictions for intermediate sources.") List<OutlookDocument> intermediates) {
+        @Says("The predictions for intermediate sources.") List<OutlookDocument> intermediates,
+        @Says("Null on a node that monitors no servers.") Optional<ReadinessNodes> nodes) {
 
     /** The same in a few words. */
     @Says("A summary of a cluster's failover readiness.")
@@ -124,7 +126,14 @@ public record ReadinessDocument(
             @Says("Worst first.") List<ReadinessSummary> clusters,
 
             @Says("Filter entries that match nothing, and may be mistyped or outdated.")
-            List<IdleEntryDocument> idleEntries) {
+            List<IdleEntryDocument> idleEntries,
+
+            @Says("Null on a node that monitors no servers.")
+            Optional<ReadinessNodes> nodes) {
+
+        public FleetReadiness withNodes(ServiceHealth health) {
+            return new FleetReadiness(now, isReady, clusters, idleEntries, Optional.of(ReadinessNodes.of(health)));
+        }
 
         public static FleetReadiness of(Instant now, List<Readiness> clusters, List<IdleEntry> idle) {
             return new FleetReadiness(
@@ -141,7 +150,8 @@ public record ReadinessDocument(
                             .toList(),
                     idle.stream()
                             .map(entry -> new IdleEntryDocument(entry.key(), entry.entry(), entry.sentence()))
-                            .toList());
+                            .toList(),
+                    Optional.empty());
         }
     }
 
@@ -157,6 +167,11 @@ public record ReadinessDocument(
                 readiness.head().map(head -> OutlookDocument.of(head, steps.apply(head))),
                 readiness.sources().stream()
                         .map(source -> OutlookDocument.of(source, steps.apply(source)))
-                        .toList());
+                        .toList(),
+                Optional.empty());
+    }
+
+    public ReadinessDocument withNodes(ServiceHealth health) {
+        return new ReadinessDocument(summary, primary, intermediates, Optional.of(ReadinessNodes.of(health)));
     }
 }

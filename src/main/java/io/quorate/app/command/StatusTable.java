@@ -46,7 +46,33 @@ final class StatusTable {
         List<List<String>> rows = new ArrayList<>(List.of(HEAD));
         status.path("members").forEach(member -> rows.add(row(member)));
         append(text, rows);
+        appendProblems(text, status);
         return text.toString();
+    }
+
+    private static void appendProblems(StringBuilder text, JsonNode status) {
+        String self = status.path("self").asText();
+        List<String> lines = new ArrayList<>();
+        status.path("problems").forEach(problem -> lines.add(problem(self, problem)));
+        for (JsonNode member : status.path("members")) {
+            String id = member.path("id").asText();
+            if (!id.equals(self)) {
+                member.path("problems").forEach(problem -> lines.add(problem(id, problem)));
+            }
+        }
+        if (status.path("survivableFailures").isNumber()) {
+            lines.add("further node failures that the service survives: "
+                    + status.path("survivableFailures").asInt());
+        }
+        if (!lines.isEmpty()) {
+            text.append(System.lineSeparator());
+            lines.forEach(line -> text.append(line).append(System.lineSeparator()));
+        }
+    }
+
+    private static String problem(String node, JsonNode problem) {
+        return Printable.line(node + " fails " + problem.path("code").asText() + ": "
+                + problem.path("message").asText());
     }
 
     private static String withoutLeader(JsonNode members) {

@@ -8,6 +8,8 @@ import io.quorate.concurrent.PeriodicTask;
 import io.quorate.config.Configuration;
 import io.quorate.config.mapping.ToJournal;
 import io.quorate.config.mapping.ToRaft;
+import io.quorate.log.Group;
+import io.quorate.log.LogProgress;
 import io.quorate.log.ReplicatedLog;
 import io.quorate.log.peer.PeerChannel;
 import io.quorate.model.RecoveryRecord;
@@ -24,6 +26,7 @@ import java.lang.ref.WeakReference;
 import java.nio.file.Path;
 import java.sql.SQLException;
 import java.time.InstantSource;
+import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -203,6 +206,16 @@ public final class DataFileLogProvider implements LogProvider {
     }
 
     @Override
+    public Group group() {
+        return inner.group();
+    }
+
+    @Override
+    public LogProgress progress() {
+        return inner.progress();
+    }
+
+    @Override
     public CompletionStage<Void> handOver() {
         return inner.handOver();
     }
@@ -210,5 +223,10 @@ public final class DataFileLogProvider implements LogProvider {
     @Override
     public PeerChannel peers(ActorContext<?> guardian) {
         return inner.peers(guardian);
+    }
+
+    @Override
+    public void report(List<String> problems) {
+        inner.report(problems);
     }
 }

@@ -1,11 +1,14 @@
 package io.quorate.app.log;
 
 import akka.actor.typed.javadsl.ActorContext;
+import io.quorate.log.Group;
+import io.quorate.log.LogProgress;
 import io.quorate.log.ReplicatedLog;
 import io.quorate.log.peer.NoPeers;
 import io.quorate.log.peer.PeerChannel;
 import io.quorate.operations.query.ServerQueries;
 import io.quorate.service.port.LocalMember;
+import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletionStage;
 
@@ -32,6 +35,18 @@ public interface LogProvider {
 
     /** Its place in its group; empty for a node that is alone. */
     Optional<LocalMember> seat();
+
+    /** The nodes that keep the log; only this one, if it is alone. */
+    default Group group() {
+        return seat().orElseThrow().group();
+    }
+
+    default LogProgress progress() {
+        return LogProgress.of(group().status());
+    }
+
+    /** Tells nodes that cannot ask this one the codes of the health checks that it fails. */
+    default void report(List<String> problems) {}
 
     /** Completes when this node knows all that was agreed on before it began to lead. */
     CompletionStage<Void> caughtUp();

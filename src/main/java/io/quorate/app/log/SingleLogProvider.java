@@ -4,6 +4,8 @@ import akka.actor.typed.javadsl.ActorContext;
 import io.quorate.app.process.NodeIdentity;
 import io.quorate.config.Configuration;
 import io.quorate.config.mapping.ToJournal;
+import io.quorate.log.Group;
+import io.quorate.log.LogProgress;
 import io.quorate.log.ReplicatedLog;
 import io.quorate.log.SingleNodeLog;
 import io.quorate.log.StoreQuota;
@@ -85,6 +87,16 @@ public final class SingleLogProvider implements LogProvider {
     @Override
     public CompletionStage<Void> caughtUp() {
         return CompletableFuture.completedFuture(null);
+    }
+
+    @Override
+    public Group group() {
+        return log.group();
+    }
+
+    @Override
+    public LogProgress progress() {
+        return log.progress();
     }
 
     @Override

@@ -13,6 +13,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.function.Consumer;
+import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -49,5 +50,12 @@ record HookSets(HookRunner common, Map<String, HookRunner> sets, Optional<String
                     name);
         }
         return set == null ? this : set::run;
+    }
+
+    /** Any runner whose hooks need the shell, which is the same for all sets. */
+    Optional<HookRunner> usingShell() {
+        return Stream.concat(Stream.of(common), sets.values().stream())
+                .filter(HookRunner::usesShell)
+                .findFirst();
     }
 }

@@ -12,6 +12,7 @@ import io.quorate.config.LiveConfiguration;
 import io.quorate.config.mapping.ToPeers;
 import io.quorate.config.mapping.ToProbing;
 import io.quorate.log.Leadership;
+import io.quorate.log.peer.PeerChannel;
 import io.quorate.model.InstanceKey;
 import io.quorate.model.Observation;
 import io.quorate.model.RecoveryRecord;
@@ -41,6 +42,7 @@ final class PeerWiring implements Peers.Host {
     private final ActorSystem<?> system;
     private final LogProvider provider;
     private final InstantSource clock;
+    private final PeerChannel channel;
     private final Peers peers;
     private final Supplier<Settings> settings;
     private final ProbeQueue queue;
@@ -56,7 +58,12 @@ final class PeerWiring implements Peers.Host {
         this.settings = live.part(ToProbing::settings);
         this.queue =
                 new ProbeQueue(settings, executor("quorate.probe-io"), executor("quorate.ping-io"), System::nanoTime);
-        this.peers = new Peers(provider.peers(guardian), this, live.part(ToPeers::settings), audit, clock);
+        this.channel = provider.peers(guardian);
+        this.peers = new Peers(channel, this, live.part(ToPeers::settings), audit, clock);
+    }
+
+    PeerChannel channel() {
+        return channel;
     }
 
     Peers peers() {

@@ -19,6 +19,7 @@ import io.quorate.app.migration.StartupImport;
 import io.quorate.app.process.ErrorText;
 import io.quorate.app.process.NodeIdentity;
 import io.quorate.app.process.NodeMode;
+import io.quorate.app.process.ProcessClock;
 import io.quorate.audit.Audit;
 import io.quorate.config.Configuration;
 import io.quorate.config.LiveConfiguration;
@@ -101,10 +102,11 @@ final class Root {
     private final LiveConfiguration live;
     private final Configuration configuration;
     private final Promises promises;
-    private final InstantSource clock = InstantSource.system();
+    private final InstantSource clock = ProcessClock.get();
     private final NodeIdentity identity;
     private final LogProvider keeper;
     private final ReplicatedLog log;
+    private final NodeHealth health;
     private final StartupImport startupImport;
     private final NodeMode duties;
     private final ProbeSamples samples;
@@ -129,6 +131,7 @@ final class Root {
         };
         this.keeper = DataFileLogProvider.around(provider, configuration, duties, clock);
         this.log = keeper.log();
+        this.health = new NodeHealth(keeper, identity.facts(Optional.empty()), promises.failure());
         this.startupImport = new StartupImport(
                 configuration,
                 log,
@@ -197,7 +200,7 @@ final class Root {
         LiveReadModel readModel = new LiveReadModel(
                 log,
                 new ClusterNaming(new TreeMap<>(configuration.get(ClassificationKeys.CLUSTER_NAME_TO_ALIAS))),
-                () -> identity.facts(trouble()).publishingIn(stores.get()),
+                () -> health.facts().publishingIn(stores.get()),
                 samples,
                 clock);
         Ports ports = duties == NodeMode.ALL ? watching(readModel) : keepingKeys(readModel);
@@ -223,11 +226,6 @@ final class Root {
                 .build();
     }
 
-    /** HTTP keeps answering for a few seconds while a failed node shuts down. */
-    private Optional<String> trouble() {
-        return Optional.ofNullable(promises.failure().getNow(null)).or(keeper::trouble);
-    }
-
     private Ports watching(LiveReadModel readModel) {
         List<ActorRef<Void>> logActors = context.getChildren();
         Watch watch = new Watch(
@@ -242,6 +240,7 @@ final class Root {
                 new Addresses(),
                 clock);
         Ports ports = watch.start();
+        watch.startChecks(health);
         // Without one of these actors the node would answer requests but never fail a primary over.
         context.getChildren().stream()
                 .filter(child -> !logActors.contains(child))
@@ -263,6 +262,7 @@ final class Root {
     }
 
     private Ports keepingKeys(LiveReadModel readModel) {
+        health.start(context.getSystem(), Optional.empty(), List.of());
         NoServers none = new NoServers();
         Executor blocking = context.getSystem().dispatchers().lookup(DispatcherSelector.fromConfig("quorate.hook-io"));
         Audit audit = NodeAudit.of(configuration, log, readModel, clock, blocking);

@@ -84,8 +84,10 @@ import io.quorate.supervision.SemiSyncReplicaRepair;
 import io.quorate.supervision.Supervisor;
 import io.quorate.supervision.Supervisors;
 import io.quorate.supervision.WritableReplicaRepair;
+import io.quorate.supervision.health.HealthCheck;
 import java.time.Duration;
 import java.time.InstantSource;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -122,6 +124,7 @@ final class Watch {
     private final Audit audit;
     private final PeerWiring wiring;
     private final PrimaryPublisher publishing;
+    private final List<HealthCheck> checks = new ArrayList<>();
     private volatile @Nullable ActorRef<Supervisors.Command> supervisors;
     private volatile @Nullable OperatorOperations operator;
     private volatile @Nullable Reload reload;
@@ -182,6 +185,9 @@ final class Watch {
                 context.getSystem(),
                 "Cleanup of orphaned recoveries failed",
                 new ForsakenRecoveries(log, work, clock)::look);
+        Executor calls = executor("quorate.ping-io");
+        checks.addAll(MonitoringChecks.ofProbes(
+                done -> calls.execute(() -> started.tell(new Supervisors.Echo(done))), wiring));
         LiveReadiness readiness = foresight(surroundings, hooks);
         if (isObserveOnly()) {
             LOG.warn("ObserveOnly is set: this node changes no server, runs no hook and publishes no key");
@@ -192,6 +198,7 @@ final class Watch {
                     new ObserverAudit(readModel, readiness, audit)::record);
         } else {
             startBackgroundRepairs(surroundings);
+            checks.add(MonitoringChecks.ofHooks(hooks, live, surroundings.hookIo()));
         }
         TopologyRecording.start(configuration, context.getSystem(), log, readModel, clock);
 
@@ -230,6 +237,11 @@ final class Watch {
                 .filter(LocalMember::isRaft)
                 .ifPresent(member ->
                         IsolationSchedule.start(configuration, context.getSystem(), surroundings, readModel, member));
+    }
+
+    /** To be called after {@link #start}. */
+    void startChecks(NodeHealth health) {
+        health.start(context.getSystem(), Optional.of(wiring.channel()), checks);
     }
 
     /** To be closed at the end. */

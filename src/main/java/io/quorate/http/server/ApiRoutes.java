@@ -77,10 +77,11 @@ public final class ApiRoutes {
         new AuditLogRoutes(ports, lookup).addTo(table);
         new ProxyCheckRoutes(ports, lookup).addTo(table);
         new HealthRoutes(ports).addTo(table);
-        new RaftRoutes(ports.seat()).addTo(table);
+        new RaftRoutes(ports.seat(), ports.readModel()).addTo(table);
         ports.seat()
                 .filter(LocalMember::isRaft)
-                .flatMap(seat -> lasting.leading().map(since -> new MembershipRoutes(seat, since, system)))
+                .flatMap(seat ->
+                        lasting.leading().map(since -> new MembershipRoutes(seat, ports.readModel(), since, system)))
                 .ifPresent(routes -> routes.addTo(table));
         new MetricsRoutes(ports, lookup).addTo(table);
         new FleetRoutes(ports, lookup, rendering, settings).addTo(table);

@@ -3,6 +3,7 @@ package io.quorate.journal.shared;
 import io.quorate.journal.mysql.MysqlTables;
 import io.quorate.journal.mysql.OtherWriters;
 import io.quorate.journal.store.Session;
+import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.time.Duration;
 import java.util.List;
@@ -19,8 +20,13 @@ public final class NodeTable {
      */
     public record Identity(String token, String name, String uri, String version, int format) {}
 
-    /** @param age by the backend's clock */
-    public record Heartbeat(Identity node, long appliedIndex, Duration age) {
+    /**
+     * The latest announcement of a process.
+     *
+     * @param age by the backend's clock
+     * @param problems the codes of the health checks that the node fails, separated by commas
+     */
+    public record Heartbeat(Identity node, long appliedIndex, Duration age, String problems) {
         public boolean isActive() {
             return age.toSeconds() <= OtherWriters.NODE_SECONDS;
         }
@@ -31,17 +37,26 @@ public final class NodeTable {
                     + " uri TEXT NOT NULL, version TEXT NOT NULL, log_format INT NOT NULL, applied_nr BIGINT NOT NULL,"
                     + " seen_at BIGINT NOT NULL)" + MysqlTables.ENGINE;
 
+    /** A node appends this and its problems to its version. Older nodes only display that column. */
+    private static final String FAILING = " failing:";
+
     private NodeTable() {}
 
     public static void announce(SharedStore store, Identity node, long appliedIndex) {
+        announce(store, node, appliedIndex, List.of());
+    }
+
+    public static void announce(SharedStore store, Identity node, long appliedIndex, List<String> problems) {
+        String version = node.version() + (problems.isEmpty() ? "" : FAILING + String.join(",", problems));
         store.update(
-                "INSERT INTO journal_node VALUES (?, ?, ?, ?, ?, ?, UNIX_TIMESTAMP()) ON DUPLICATE KEY UPDATE applied_nr = ?, seen_at = UNIX_TIMESTAMP()",
+                "INSERT INTO journal_node VALUES (?, ?, ?, ?, ?, ?, UNIX_TIMESTAMP()) ON DUPLICATE KEY UPDATE version = ?, applied_nr = ?, seen_at = UNIX_TIMESTAMP()",
                 node.token(),
                 node.name(),
                 node.uri(),
-                node.version(),
+                version,
                 node.format(),
                 appliedIndex,
+                version,
                 appliedIndex);
     }
 
@@ -49,11 +64,16 @@ public final class NodeTable {
     public static List<Heartbeat> read(Session session) throws SQLException {
         return session.query(
                 "SELECT token, name, uri, version, log_format, applied_nr, seen_at, UNIX_TIMESTAMP() FROM journal_node ORDER BY name, seen_at DESC",
-                row -> new Heartbeat(
-                        new Identity(
-                                row.getString(1), row.getString(2), row.getString(3), row.getString(4), row.getInt(5)),
-                        row.getLong(6),
-                        Duration.ofSeconds(Math.max(0, row.getLong(8) - row.getLong(7)))));
+                NodeTable::heartbeat);
+    }
+
+    private static Heartbeat heartbeat(ResultSet row) throws SQLException {
+        String[] version = row.getString(4).split(FAILING, 2);
+        return new Heartbeat(
+                new Identity(row.getString(1), row.getString(2), row.getString(3), version[0], row.getInt(5)),
+                row.getLong(6),
+                Duration.ofSeconds(Math.max(0, row.getLong(8) - row.getLong(7))),
+                version.length > 1 ? version[1] : "");
     }
 
     public static void remove(SharedStore store, String token) {

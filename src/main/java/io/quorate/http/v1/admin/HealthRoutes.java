@@ -78,7 +78,8 @@ public final class HealthRoutes {
                         .map(seat -> seat.group().status().members())
                         .orElse(List.of()),
                 node.stores().stream().map(HealthRoutes::store).toList(),
-                node.isObserveOnly());
+                node.isObserveOnly(),
+                node.problems());
         return node.trouble()
                 .map(why -> Answer.error("Application node is unhealthy: " + why, details))
                 .orElseGet(() -> Answer.ok("Application node is healthy", details));

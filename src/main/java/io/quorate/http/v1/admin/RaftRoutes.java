@@ -8,6 +8,7 @@ import io.quorate.http.routing.EndpointTable;
 import io.quorate.log.Group;
 import io.quorate.log.GroupStatus;
 import io.quorate.log.GroupStatus.MemberStatus;
+import io.quorate.readmodel.ReadModel;
 import io.quorate.service.Failures;
 import io.quorate.service.Members;
 import io.quorate.service.Membership;
@@ -25,7 +26,7 @@ import java.util.function.Supplier;
  * The old systems' questions about a group, and the old ways to change it. Any node can be asked: the group has its
  * leader carry out what is to be changed.
  */
-public record RaftRoutes(Optional<LocalMember> seat) {
+public record RaftRoutes(Optional<LocalMember> seat, ReadModel readModel) {
 
     public void addTo(EndpointTable table) {
         if (seat.filter(LocalMember::isRaft).isPresent()) {
@@ -74,7 +75,7 @@ public record RaftRoutes(Optional<LocalMember> seat) {
         return CompletableFuture.completedFuture(answer);
     }
 
-    private static void addTo(EndpointTable table, LocalMember seat) {
+    private void addTo(EndpointTable table, LocalMember seat) {
         Group group = seat.group();
         table.readHere("raft-state", r -> Answer.bare(Json.string(group.status().role())));
         table.readHere("raft-leader", r -> Answer.bare(Json.string(Members.leaderAddress(group.status()))));
@@ -112,18 +113,27 @@ public record RaftRoutes(Optional<LocalMember> seat) {
     }
 
     /** A follower that has not heard of a leader for longer than an election takes is not healthy. */
-    private static Answer health(GroupStatus status) {
-        return status.healthy() ? Answer.bare(Json.string("healthy")) : Answer.error("unhealthy");
+    private Answer health(GroupStatus status) {
+        return isHealthy(status) ? Answer.bare(Json.string("healthy")) : Answer.error("unhealthy");
+    }
+
+    private boolean isHealthy(GroupStatus status) {
+        return status.healthy() && readModel.node().isHealthy();
     }
 
     private static List<String> addresses(GroupStatus status) {
         return status.members().stream().map(MemberStatus::address).toList();
     }
 
-    private static Answer status(LocalMember seat) {
+    private Answer status(LocalMember seat) {
         GroupStatus status = seat.group().status();
         return Answer.bare(GroupJson.raftStatus(
-                status, seat.bind(), seat.advertise(), Members.leaderAddress(status), addresses(status)));
+                status,
+                isHealthy(status),
+                seat.bind(),
+                seat.advertise(),
+                Members.leaderAddress(status),
+                addresses(status)));
     }
 
     private static CompletionStage<Answer> yieldTo(LocalMember seat, String node) {

@@ -17,6 +17,7 @@ import io.quorate.http.Bodies;
 import io.quorate.http.routing.EndpointTable;
 import io.quorate.http.routing.EndpointTable.Place;
 import io.quorate.log.Group;
+import io.quorate.readmodel.ReadModel;
 import io.quorate.service.LeadingSince;
 import io.quorate.service.Membership;
 import io.quorate.service.Rejected;
@@ -30,7 +31,7 @@ import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
 
 /** The group in our own terms, for {@code bin/quorate raft} and scripts. Any node can be asked. */
-public record MembershipRoutes(LocalMember seat, LeadingSince leading, ActorSystem<?> system) {
+public record MembershipRoutes(LocalMember seat, ReadModel readModel, LeadingSince leading, ActorSystem<?> system) {
 
     private static final int LONGEST_BODY = 16 * 1024;
     private static final JsonFactory JSON = JsonFactory.builder()
@@ -46,8 +47,8 @@ public record MembershipRoutes(LocalMember seat, LeadingSince leading, ActorSyst
                 "v2/raft",
                 EndpointTable.Effect.READS,
                 Place.HERE,
-                r -> CompletableFuture.completedFuture(
-                        Answer.bare(GroupJson.full(group.status(), seat.bind(), seat.advertise(), leading.since()))));
+                r -> CompletableFuture.completedFuture(Answer.bare(GroupJson.full(
+                        group.status(), readModel.node(), seat.bind(), seat.advertise(), leading.since()))));
         change(table, HttpMethods.POST, "v2/raft/members", this::add);
         change(table, HttpMethods.DELETE, "v2/raft/members/:id", r -> changed(member(r), members::remove, "removed"));
         change(

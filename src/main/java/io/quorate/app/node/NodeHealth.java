@@ -1,0 +1,136 @@
+package io.quorate.app.node;
+
+import akka.actor.typed.ActorSystem;
+import akka.actor.typed.javadsl.Adapter;
+import io.quorate.app.log.LogProvider;
+import io.quorate.app.process.ConsoleOutput;
+import io.quorate.concurrent.PeriodicTask;
+import io.quorate.journal.JournalCheck;
+import io.quorate.log.Group;
+import io.quorate.log.GroupStatus;
+import io.quorate.log.peer.PeerChannel;
+import io.quorate.model.nodes.HealthProblem;
+import io.quorate.model.nodes.HealthProblem.Code;
+import io.quorate.readmodel.NodeFacts;
+import io.quorate.service.port.LocalMember;
+import io.quorate.supervision.health.HealthCheck;
+import io.quorate.supervision.health.HealthMonitor;
+import io.quorate.supervision.health.LabelReports;
+import io.quorate.supervision.health.LogProgressCheck;
+import io.quorate.supervision.health.MemberReports;
+import io.quorate.supervision.health.PeerReports;
+import io.quorate.supervision.health.RepeatedTrial;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Assembles a node's health checks and runs them on a thread of their own, which no blocked dispatcher can delay. */
+final class NodeHealth implements HealthMonitor.Host {
+
+    private static final Logger LOG = LoggerFactory.getLogger(NodeHealth.class);
+    private static final int JOURNAL_INTERVAL_SECONDS = 10;
+    private static final int JOURNAL_TIMEOUT_SECONDS = 15;
+
+    private final LogProvider provider;
+    private final NodeFacts identity;
+    private final CompletableFuture<String> stopping;
+    private volatile @Nullable HealthMonitor monitor;
+
+    /** @param stopping completes with the reason when the node is about to exit */
+    NodeHealth(LogProvider provider, NodeFacts identity, CompletableFuture<String> stopping) {
+        this.provider = provider;
+        this.identity = identity;
+        this.stopping = stopping;
+    }
+
+    /**
+     * @param channel empty on a node that monitors no servers
+     * @param ofMonitoring the checks of probes and hooks
+     */
+    void start(ActorSystem<?> system, Optional<PeerChannel> channel, List<HealthCheck> ofMonitoring) {
+        Group group = provider.group();
+        List<HealthCheck> checks = new ArrayList<>(ofMonitoring);
+        checks.add(new LogProgressCheck(provider::progress));
+        checks.add(NodeHealth::logOutput);
+        if (provider.seat().isEmpty()) {
+            checks.add(journal(system));
+        }
+        MemberReports reports = channel.filter(any -> isRaft())
+                .<MemberReports>map(PeerReports::serve)
+                .orElseGet(() -> new LabelReports(provider::report));
+        HealthMonitor started = new HealthMonitor(this, group, reports, checks);
+        monitor = started;
+        ScheduledExecutorService thread = PeriodicTask.onOwnThread("health");
+        var unused = thread.scheduleWithFixedDelay(
+                () -> tick(started), 0, HealthMonitor.TICK.toMillis(), TimeUnit.MILLISECONDS);
+        system.classicSystem().registerOnTermination((Runnable) thread::shutdown);
+    }
+
+    private static void tick(HealthMonitor monitor) {
+        try {
+            monitor.tick();
+        } catch (RuntimeException e) {
+            LOG.warn("The health checks failed with an internal error: {}", e.toString(), e);
+        }
+    }
+
+    /** The logs of Raft and of a shared backend check their databases themselves. */
+    private static HealthCheck journal(ActorSystem<?> system) {
+        return new RepeatedTrial(
+                new HealthProblem(
+                        Code.JOURNAL_UNWRITABLE,
+                        "a write to the journal has not finished for " + JOURNAL_TIMEOUT_SECONDS
+                                + " s or more; check its disk"),
+                JOURNAL_INTERVAL_SECONDS,
+                JOURNAL_TIMEOUT_SECONDS,
+                () -> JournalCheck.run(Adapter.toClassic(system), "quorate.journal"));
+    }
+
+    private static Optional<HealthProblem> logOutput() {
+        return ConsoleOutput.isBlocked()
+                ? Optional.of(new HealthProblem(
+                        Code.LOG_OUTPUT_BLOCKED,
+                        "the node's standard error or output accepts no data, so log lines are delayed or dropped;"
+                                + " check the program or disk that receives them"))
+                : Optional.empty();
+    }
+
+    NodeFacts facts() {
+        HealthMonitor started = monitor;
+        return started == null ? identity : identity.withHealth(started.problems(), started::health);
+    }
+
+    @Override
+    public String token() {
+        return identity.token();
+    }
+
+    /** HTTP keeps answering for a few seconds while a failed node shuts down. */
+    @Override
+    public Optional<HealthProblem> failure() {
+        return Optional.ofNullable(stopping.getNow(null))
+                .map(reason -> new HealthProblem(Code.STOPPING, reason))
+                .or(() -> provider.trouble().map(this::ofLog));
+    }
+
+    private HealthProblem ofLog(String trouble) {
+        GroupStatus status = provider.group().status();
+        return new HealthProblem(
+                status.removed().equals(Optional.of(trouble)) ? Code.REMOVED : Code.JOURNAL_UNWRITABLE, trouble);
+    }
+
+    private boolean isRaft() {
+        return provider.seat().filter(LocalMember::isRaft).isPresent();
+    }
+
+    @Override
+    public boolean isRecovering() {
+        return provider.log().state().recoveries().recoveries().stream().anyMatch(recovery -> recovery.isRunning());
+    }
+}

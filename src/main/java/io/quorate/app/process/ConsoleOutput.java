@@ -1,0 +1,45 @@
+package io.quorate.app.process;
+
+import java.io.PrintStream;
+import java.nio.charset.Charset;
+import java.time.Duration;
+import java.util.List;
+
+/**
+ * Keeps a full pipe or a hung disk behind standard output and error from blocking the threads of a node. The streams
+ * themselves are replaced, which covers every logging configuration and Akka's own messages.
+ */
+public final class ConsoleOutput {
+
+    private static final int CAPACITY_BYTES = 1 << 20;
+    private static final Duration BLOCKED_AFTER = Duration.ofSeconds(10);
+    private static final Duration DRAIN_LIMIT = Duration.ofSeconds(1);
+
+    private static volatile List<QueuedOutput> queues = List.of();
+
+    private ConsoleOutput() {}
+
+    /** To be called once. The process must call {@link #drain} before it ends. */
+    public static void decouple() {
+        QueuedOutput out = QueuedOutput.start("stdout", System.out, CAPACITY_BYTES);
+        QueuedOutput err = QueuedOutput.start("stderr", System.err, CAPACITY_BYTES);
+        queues = List.of(err, out);
+        System.setOut(new PrintStream(out, true, Charset.defaultCharset()));
+        System.setErr(new PrintStream(err, true, Charset.defaultCharset()));
+    }
+
+    public static boolean isBlocked() {
+        return queues.stream().anyMatch(queue -> queue.blockedFor().compareTo(BLOCKED_AFTER) > 0);
+    }
+
+    /** Waits briefly for the output that is still queued. */
+    public static void drain() {
+        try {
+            for (QueuedOutput queue : queues) {
+                queue.drain(DRAIN_LIMIT);
+            }
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+        }
+    }
+}

@@ -1,0 +1,103 @@
+package io.quorate.app.process;
+
+import java.io.ByteArrayOutputStream;
+import java.io.IOException;
+import java.io.OutputStream;
+import java.nio.charset.StandardCharsets;
+import java.time.Duration;
+import java.util.concurrent.TimeUnit;
+
+/**
+ * A stream whose writers never wait for its destination. A daemon thread copies the bytes. When too many wait, further
+ * ones are dropped, and a line in the output says how many. Thread-safe.
+ */
+final class QueuedOutput extends OutputStream {
+
+    private final OutputStream destination;
+    private final int capacity;
+
+    // Guarded by this.
+    private ByteArrayOutputStream waiting = new ByteArrayOutputStream();
+    private long dropped;
+    private boolean isWriting;
+    private long writingSince;
+
+    private QueuedOutput(OutputStream destination, int capacity) {
+        this.destination = destination;
+        this.capacity = capacity;
+    }
+
+    /** @param capacity in bytes */
+    static QueuedOutput start(String threadName, OutputStream destination, int capacity) {
+        QueuedOutput output = new QueuedOutput(destination, capacity);
+        Thread thread = new Thread(output::copy, threadName);
+        thread.setDaemon(true);
+        thread.start();
+        return output;
+    }
+
+    @Override
+    public void write(int value) {
+        write(new byte[] {(byte) value}, 0, 1);
+    }
+
+    @Override
+    public synchronized void write(byte[] bytes, int offset, int length) {
+        if (waiting.size() >= capacity) {
+            dropped += length;
+        } else {
+            waiting.write(bytes, offset, length);
+            notifyAll();
+        }
+    }
+
+    /** How long the current write to the destination has taken; zero if none is in progress. */
+    synchronized Duration blockedFor() {
+        return isWriting ? Duration.ofNanos(System.nanoTime() - writingSince) : Duration.ZERO;
+    }
+
+    /** Waits until all bytes are written, but no longer than the limit. */
+    synchronized void drain(Duration limit) throws InterruptedException {
+        long deadline = System.nanoTime() + limit.toNanos();
+        while ((isWriting || waiting.size() > 0) && deadline - System.nanoTime() > 0) {
+            TimeUnit.NANOSECONDS.timedWait(this, deadline - System.nanoTime());
+        }
+    }
+
+    private void copy() {
+        try {
+            while (true) {
+                send(take());
+            }
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+        }
+    }
+
+    private void send(ByteArrayOutputStream batch) {
+        try {
+            batch.writeTo(destination);
+            destination.flush();
+        } catch (IOException e) {
+            // There is no other place to report this. The next batch is tried again.
+        }
+    }
+
+    private synchronized ByteArrayOutputStream take() throws InterruptedException {
+        isWriting = false;
+        notifyAll();
+        while (waiting.size() == 0) {
+            wait();
+        }
+        ByteArrayOutputStream batch = waiting;
+        waiting = new ByteArrayOutputStream();
+        if (dropped > 0) {
+            batch.writeBytes(("quorate: dropped " + dropped + " bytes of output while it was blocked\n")
+                    .getBytes(StandardCharsets.UTF_8));
+            dropped = 0;
+        }
+        isWriting = true;
+        writingSince = System.nanoTime();
+        return batch;
+    }
+}

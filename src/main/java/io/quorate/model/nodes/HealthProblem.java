@@ -1,0 +1,71 @@
+package io.quorate.model.nodes;
+
+import java.util.Locale;
+import java.util.Optional;
+import java.util.stream.Stream;
+
+/**
+ * A check of its own abilities that a node fails.
+ *
+ * @param message the cause and the remedy; empty if only the code is known
+ */
+public record HealthProblem(Code code, String message) {
+
+    /** What a problem keeps the node from doing. */
+    public enum Impact {
+        /** The node cannot serve requests correctly, and cannot run a failover. Its health routes fail. */
+        REQUESTS,
+        /** The node serves requests, but could not run a failover as the leader. */
+        FAILOVER,
+        /** The node still works. */
+        NONE
+    }
+
+    /** Monitors and other nodes rely on these names. */
+    public enum Code {
+        STOPPING(Impact.REQUESTS),
+        REMOVED(Impact.REQUESTS),
+        JOURNAL_UNWRITABLE(Impact.REQUESTS),
+        LOG_STALLED(Impact.REQUESTS),
+        HOOKS_CANNOT_START(Impact.FAILOVER),
+        PROBES_STALLED(Impact.FAILOVER),
+        NO_LEADER(Impact.NONE),
+        MEMBER_UNREACHABLE(Impact.NONE),
+        PROBES_LATE(Impact.NONE),
+        LOG_OUTPUT_BLOCKED(Impact.NONE),
+        CLOCK_SKEW(Impact.NONE);
+
+        private final Impact impact;
+
+        Code(Impact impact) {
+            this.impact = impact;
+        }
+
+        public Impact impact() {
+            return impact;
+        }
+
+        public String apiName() {
+            return name().toLowerCase(Locale.ROOT);
+        }
+
+        /** Empty for a code of a later version. */
+        public static Optional<Code> named(String apiName) {
+            return Stream.of(values())
+                    .filter(code -> code.apiName().equals(apiName))
+                    .findFirst();
+        }
+    }
+
+    public boolean preventsRequests() {
+        return code.impact() == Impact.REQUESTS;
+    }
+
+    public boolean preventsFailover() {
+        return code.impact() != Impact.NONE;
+    }
+
+    public String describe() {
+        return message.isEmpty() ? code.apiName() : code.apiName() + ": " + message;
+    }
+}

@@ -1,0 +1,174 @@
+package io.quorate.supervision.health;
+
+import io.quorate.log.Group;
+import io.quorate.log.GroupStatus;
+import io.quorate.log.GroupStatus.MemberStatus;
+import io.quorate.model.nodes.HealthProblem;
+import io.quorate.model.nodes.MemberHealth;
+import io.quorate.model.nodes.ServiceHealth;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Runs a node's checks, exchanges the results with the other nodes, and transfers leadership if necessary. */
+public final class HealthMonitor {
+
+    /** The pause between two calls of {@link #tick}. */
+    public static final Duration TICK = Duration.ofSeconds(1);
+
+    private static final Logger LOG = LoggerFactory.getLogger(HealthMonitor.class);
+
+    /** What the rest of the node provides. No method blocks. */
+    public interface Host {
+
+        /** Tells processes on a shared backend apart, which may have the same name. */
+        String token();
+
+        /** A problem that the log or the process has already established. It is reported without delay. */
+        Optional<HealthProblem> failure();
+
+        boolean isRecovering();
+    }
+
+    private final Host host;
+    private final Group group;
+    private final MemberReports reports;
+    private final List<HealthCheck> checks;
+    private final MemberChecks memberChecks;
+    private final HandOverPolicy policy = new HandOverPolicy();
+    private volatile List<HealthProblem> found = List.of();
+    private volatile Set<String> unreachable = Set.of();
+    private List<HealthProblem> logged = List.of();
+    private Set<String> avoided = Set.of();
+
+    public HealthMonitor(Host host, Group group, MemberReports reports, List<HealthCheck> checks) {
+        this.host = host;
+        this.group = group;
+        this.reports = reports;
+        this.checks = List.copyOf(checks);
+        this.memberChecks = new MemberChecks(reports, group.isRaft());
+    }
+
+    /** To be called by one thread. */
+    public void tick() {
+        GroupStatus status = group.status();
+        List<MemberStatus> others = others(status);
+        List<HealthProblem> problems = new ArrayList<>();
+        checks.forEach(check -> check.tick().ifPresent(problems::add));
+        problems.addAll(memberChecks.tick(status, others));
+        found = List.copyOf(problems);
+        unreachable = others.stream()
+                .map(MemberStatus::id)
+                .filter(memberChecks::isUnreachable)
+                .collect(Collectors.toSet());
+
+        ServiceHealth health = health(status);
+        boolean isUnable = health.problems().stream().anyMatch(HealthProblem::preventsFailover);
+        reports.exchange(health.problems(), others, isUnable && leads(status));
+        avoidFailing(health);
+        policy.tick(health, leads(status) && host.isRecovering())
+                .ifPresent(successor -> transfer(status, health, successor));
+        logChanges(health.problems());
+    }
+
+    /** The problems of this node, the worst first. May be called from any thread. */
+    public List<HealthProblem> problems() {
+        Optional<HealthProblem> failure = host.failure();
+        List<HealthProblem> others = found;
+        return failure.map(first ->
+                        Stream.concat(Stream.of(first), others.stream().filter(other -> other.code() != first.code())))
+                .orElseGet(others::stream)
+                .sorted(Comparator.comparing(HealthProblem::code))
+                .toList();
+    }
+
+    /** May be called from any thread. */
+    public ServiceHealth health() {
+        return health(group.status());
+    }
+
+    /** Lists this node first, and then the others in the order of {@link #others}. */
+    private ServiceHealth health(GroupStatus status) {
+        boolean isVoter = !group.isRaft()
+                || status.members().stream().anyMatch(member -> isSelf(status, member) && member.voter());
+        List<MemberHealth> members = new ArrayList<>();
+        members.add(new MemberHealth(status.self(), true, leads(status), isVoter, true, Optional.of(problems())));
+        for (MemberStatus other : others(status)) {
+            MemberReports.Report report = reports.of(other);
+            boolean isLeader = group.isRaft()
+                    ? status.leader().equals(Optional.of(other.id()))
+                    : Boolean.parseBoolean(other.labels().get("leader"));
+            // A follower relies on the leader's word, which is worth nothing once the leader is silent.
+            boolean isActive =
+                    other.active() && status.healthy() && !(leads(status) && unreachable.contains(other.id()));
+            members.add(new MemberHealth(other.id(), false, isLeader, other.voter(), isActive, report.problems()));
+        }
+        return new ServiceHealth(members, group.isRaft());
+    }
+
+    private List<MemberStatus> others(GroupStatus status) {
+        return status.members().stream()
+                .filter(member -> !isSelf(status, member))
+                .toList();
+    }
+
+    private boolean isSelf(GroupStatus status, MemberStatus member) {
+        return group.isRaft()
+                ? member.id().equals(status.self())
+                : host.token().equals(member.labels().get("token"));
+    }
+
+    private static boolean leads(GroupStatus status) {
+        return status.role().equals("Leader");
+    }
+
+    /** Keeps a preferred node from taking back the leadership that it had to give up. */
+    private void avoidFailing(ServiceHealth health) {
+        boolean isConnected = !HandOverPolicy.isDisconnected(health.problems());
+        Set<String> failing = health.members().stream()
+                .filter(member -> !member.isSelf())
+                .filter(member -> member.knownProblems().stream().anyMatch(HealthProblem::preventsFailover)
+                        || (isConnected && HandOverPolicy.isDisconnected(member.knownProblems())))
+                .map(MemberHealth::id)
+                .collect(Collectors.toSet());
+        if (!failing.equals(avoided)) {
+            avoided = failing;
+        }
+    }
+
+    private void transfer(GroupStatus status, ServiceHealth health, MemberHealth successor) {
+        MemberStatus target = others(status).get(health.members().indexOf(successor) - 1);
+        group.transfer(Optional.of(
+                        group.isRaft() ? target.id() : target.labels().getOrDefault("token", target.id())))
+                .whenComplete((leader, failure) -> {
+                    if (failure != null) {
+                        LOG.warn("Failed to transfer leadership to {}: {}", target.id(), failure.getMessage());
+                    }
+                });
+        LOG.warn(
+                "Transferring leadership to {}, because this node fails these checks: {}",
+                target.id(),
+                health.problems().stream()
+                        .map(problem -> problem.code().apiName())
+                        .collect(Collectors.joining(", ")));
+    }
+
+    private void logChanges(List<HealthProblem> problems) {
+        absent(problems, logged).forEach(problem -> LOG.warn("Health check failed: {}", problem.describe()));
+        absent(logged, problems)
+                .forEach(problem ->
+                        LOG.info("Health check passes again: {}", problem.code().apiName()));
+        logged = problems;
+    }
+
+    private static Stream<HealthProblem> absent(List<HealthProblem> these, List<HealthProblem> from) {
+        return these.stream().filter(problem -> from.stream().noneMatch(other -> other.code() == problem.code()));
+    }
+}

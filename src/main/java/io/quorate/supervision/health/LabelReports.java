@@ -1,0 +1,33 @@
+package io.quorate.supervision.health;
+
+import io.quorate.log.GroupStatus.MemberStatus;
+import io.quorate.model.nodes.HealthProblem;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Consumer;
+import java.util.stream.Stream;
+
+/**
+ * Reports of nodes that send each other no requests. The nodes of a shared backend put their codes into their heartbeats,
+ * which arrive as the label {@code problems}.
+ *
+ * @param publish receives the codes of this node's problems
+ */
+public record LabelReports(Consumer<List<String>> publish) implements MemberReports {
+
+    @Override
+    public void exchange(List<HealthProblem> own, List<MemberStatus> others, boolean isUrgent) {
+        publish.accept(own.stream().map(problem -> problem.code().apiName()).toList());
+    }
+
+    @Override
+    public Report of(MemberStatus other) {
+        Optional<List<HealthProblem>> problems = Optional.ofNullable(
+                        other.labels().get("problems"))
+                .map(codes -> Stream.of(codes.split(","))
+                        .flatMap(code -> HealthProblem.Code.named(code).stream())
+                        .map(code -> new HealthProblem(code, ""))
+                        .toList());
+        return other.active() ? new Report(true, problems) : Report.NONE;
+    }
+}

@@ -1,0 +1,35 @@
+package io.quorate.supervision.health;
+
+import io.quorate.log.LogProgress;
+import io.quorate.model.nodes.HealthProblem;
+import java.util.Optional;
+import java.util.function.Supplier;
+
+/** Fails while entries wait and none is applied. A node that is behind but advances passes. */
+public final class LogProgressCheck implements HealthCheck {
+
+    static final int STALLED_TICKS = 15;
+
+    private final Supplier<LogProgress> progress;
+    private long applied;
+    private int stalledTicks;
+
+    public LogProgressCheck(Supplier<LogProgress> progress) {
+        this.progress = progress;
+    }
+
+    @Override
+    public Optional<HealthProblem> tick() {
+        LogProgress now = progress.get();
+        stalledTicks = now.applied() == applied && now.expected() > applied ? stalledTicks + 1 : 0;
+        applied = now.applied();
+        return stalledTicks < STALLED_TICKS
+                ? Optional.empty()
+                : Optional.of(new HealthProblem(
+                        HealthProblem.Code.LOG_STALLED,
+                        "this node has applied no log entry for " + STALLED_TICKS + " s or more and is "
+                                + (now.expected() - applied)
+                                + " behind, so its answers are stale; check the disks of the nodes and the network"
+                                + " between them"));
+    }
+}

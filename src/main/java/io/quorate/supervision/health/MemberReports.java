@@ -1,0 +1,26 @@
+package io.quorate.supervision.health;
+
+import io.quorate.log.GroupStatus.MemberStatus;
+import io.quorate.model.nodes.HealthProblem;
+import java.util.List;
+import java.util.Optional;
+
+/** How nodes tell each other their problems. Called by the thread of {@link HealthMonitor}; no method blocks. */
+public interface MemberReports {
+
+    /**
+     * What is known about another node.
+     *
+     * @param answers whether the latest attempt to hear from the node succeeded
+     * @param problems empty if the node does not answer or does not report them
+     */
+    record Report(boolean answers, Optional<List<HealthProblem>> problems) {
+
+        static final Report NONE = new Report(false, Optional.empty());
+    }
+
+    /** @param isUrgent whether a decision waits for new reports */
+    void exchange(List<HealthProblem> own, List<MemberStatus> others, boolean isUrgent);
+
+    Report of(MemberStatus other);
+}

@@ -1,0 +1,111 @@
+package io.quorate.supervision.health;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.ObjectMapper;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import com.fasterxml.jackson.dataformat.cbor.databind.CBORMapper;
+import io.quorate.log.GroupStatus.MemberStatus;
+import io.quorate.log.peer.PeerChannel;
+import io.quorate.model.nodes.HealthProblem;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
+
+/** Reports of Raft nodes, which ask each other. A reply proves that messages travel in both directions. */
+public final class PeerReports implements MemberReports {
+
+    static final String TOPIC = "health";
+
+    /** Older versions ignore {@link #TOPIC}. Their reply to this topic shows that they can be reached. */
+    static final String OLDER_TOPIC = "status";
+
+    /** Below the five seconds after which the channel rations requests to a silent node. */
+    private static final int INTERVAL_TICKS = 4;
+
+    private static final Duration TIMEOUT = Duration.ofSeconds(3);
+
+    private static final ObjectMapper CBOR = new CBORMapper();
+
+    private final PeerChannel channel;
+    private final Map<String, Report> latest = new ConcurrentHashMap<>();
+    private final Set<String> outstanding = ConcurrentHashMap.newKeySet();
+    private volatile List<HealthProblem> own = List.of();
+    private long ticks;
+
+    private PeerReports(PeerChannel channel) {
+        this.channel = channel;
+    }
+
+    /** Starts answering the other nodes. */
+    public static PeerReports serve(PeerChannel channel) {
+        PeerReports reports = new PeerReports(channel);
+        channel.serve(TOPIC, request -> CompletableFuture.completedFuture(reports.encode()));
+        return reports;
+    }
+
+    @Override
+    public void exchange(List<HealthProblem> problems, List<MemberStatus> others, boolean isUrgent) {
+        own = problems;
+        List<String> ids = others.stream().map(MemberStatus::id).toList();
+        latest.keySet().retainAll(ids);
+        boolean isDue = ticks++ % INTERVAL_TICKS == 0 || isUrgent;
+        for (MemberStatus other : others) {
+            if (isDue || (other.active() && !of(other).answers())) {
+                request(other.id());
+            }
+        }
+    }
+
+    @Override
+    public Report of(MemberStatus other) {
+        return latest.getOrDefault(other.id(), Report.NONE);
+    }
+
+    private void request(String node) {
+        if (!outstanding.add(node)) {
+            return;
+        }
+        channel.ask(node, TOPIC, new byte[0], TIMEOUT)
+                .thenApply(PeerReports::decode)
+                .exceptionallyCompose(failure -> channel.ask(node, OLDER_TOPIC, new byte[0], TIMEOUT)
+                        .thenApply(reply -> new Report(true, Optional.empty())))
+                .whenComplete((report, failure) -> {
+                    latest.put(node, failure == null ? report : Report.NONE);
+                    outstanding.remove(node);
+                });
+    }
+
+    private byte[] encode() {
+        ObjectNode reply = CBOR.createObjectNode();
+        ObjectNode problems = reply.putObject("problems");
+        own.forEach(problem -> problems.put(problem.code().apiName(), problem.message()));
+        try {
+            return CBOR.writeValueAsBytes(reply);
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+    }
+
+    private static Report decode(byte[] bytes) {
+        JsonNode reply;
+        try {
+            reply = CBOR.readTree(bytes);
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+        List<HealthProblem> problems = new ArrayList<>();
+        for (Map.Entry<String, JsonNode> problem : reply.path("problems").properties()) {
+            HealthProblem.Code.named(problem.getKey())
+                    .ifPresent(code -> problems.add(
+                            new HealthProblem(code, problem.getValue().asText())));
+        }
+        return new Report(true, Optional.of(List.copyOf(problems)));
+    }
+}

@@ -1,0 +1,75 @@
+package io.quorate.supervision.health;
+
+import io.quorate.model.nodes.HealthProblem;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
+import java.util.concurrent.CompletionStage;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Checks an ability by using it, with one attempt at a time. The check fails after two failed attempts in a row, or while
+ * an attempt hangs.
+ */
+public final class RepeatedTrial implements HealthCheck {
+
+    private static final int RETRY_TICKS = 3;
+
+    private final HealthProblem whenHung;
+    private final int intervalTicks;
+    private final int timeoutTicks;
+    private final Supplier<CompletionStage<Void>> attempt;
+    private @Nullable CompletableFuture<?> running;
+    private int ticks;
+    private int failures;
+    private Optional<HealthProblem> problem = Optional.empty();
+    private volatile boolean isDue = true;
+
+    /** @param attempt must not block; the message of its failure becomes the message of the problem */
+    public RepeatedTrial(
+            HealthProblem whenHung, int intervalTicks, int timeoutTicks, Supplier<CompletionStage<Void>> attempt) {
+        this.whenHung = whenHung;
+        this.intervalTicks = intervalTicks;
+        this.timeoutTicks = timeoutTicks;
+        this.attempt = attempt;
+    }
+
+    /** Starts the next attempt without waiting for the interval. May be called from any thread. */
+    public void repeatSoon() {
+        isDue = true;
+    }
+
+    @Override
+    public Optional<HealthProblem> tick() {
+        ticks++;
+        if (running != null && running.isDone()) {
+            record(running);
+            running = null;
+        }
+        if (running != null) {
+            if (ticks >= timeoutTicks) {
+                problem = Optional.of(whenHung);
+            }
+        } else if (isDue || failures == 1 || ticks >= (failures == 0 ? intervalTicks : RETRY_TICKS)) {
+            isDue = false;
+            ticks = 0;
+            running = CompletableFuture.completedFuture(attempt).thenCompose(Supplier::get);
+        }
+        return problem;
+    }
+
+    private void record(CompletableFuture<?> ended) {
+        try {
+            ended.join();
+            failures = 0;
+            problem = Optional.empty();
+        } catch (CompletionException e) {
+            Throwable cause = e.getCause() == null ? e : e.getCause();
+            if (++failures > 1) {
+                String message = Optional.ofNullable(cause.getMessage()).orElseGet(cause::toString);
+                problem = Optional.of(new HealthProblem(whenHung.code(), message.replaceAll("\\s+", " ")));
+            }
+        }
+    }
+}
