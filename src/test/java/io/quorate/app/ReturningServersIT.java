@@ -6,7 +6,6 @@ import static io.quorate.app.ThreeServers.assertCode;
 import static io.quorate.app.ThreeServers.at;
 import static io.quorate.app.ThreeServers.awaitReceived;
 import static io.quorate.app.ThreeServers.isSuccessful;
-import static io.quorate.sandbox.ServerDistribution.MARIADB_10_11;
 import static io.quorate.sandbox.ServerDistribution.MARIADB_11_4;
 import static io.quorate.sandbox.ServerDistribution.MYSQL_8_0;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -192,9 +191,10 @@ class ReturningServersIT {
     }
 
     // https://github.com/signal18/replication-manager/issues/345
-    @Test
-    void theFirstPrimaryRejoinsAfterTwoFailovers() {
-        try (ThreeServers s = ThreeServers.of(MARIADB_10_11)) {
+    @ParameterizedTest
+    @EnumSource(names = {"MARIADB_10_11", "MARIADB_11_4"})
+    void theFirstPrimaryRejoinsAfterTwoFailovers(ServerDistribution distribution) {
+        try (ThreeServers s = ThreeServers.of(distribution)) {
             SandboxServer second = s.failOver(s.a);
             SandboxServer third = s.otherReplica(second);
             s.rows.write(second, 5);

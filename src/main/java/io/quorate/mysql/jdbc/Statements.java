@@ -77,6 +77,10 @@ public final class Statements {
                 channel, Map.of(ChannelOption.SSL, "<this and the other connection options of " + from + ">"));
     }
 
+    public String disableTls(String channel) {
+        return dialect.setOptions(channel, Map.of(ChannelOption.SSL, "0"));
+    }
+
     public String resetReplication(String channel) {
         return dialect.forget(channel);
     }

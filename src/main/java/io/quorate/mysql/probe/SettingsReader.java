@@ -24,6 +24,7 @@ final class SettingsReader {
             "transaction_read_only",
             "tx_read_only",
             "gtid_strict_mode",
+            "have_ssl",
             "replica_skip_errors",
             "slave_skip_errors",
             "replica_exec_mode",
@@ -45,6 +46,8 @@ final class SettingsReader {
         String items = NAMES.stream()
                 .filter(available::contains)
                 .filter(name -> !isSuperseded(name, available))
+                // Only MariaDB's is needed, and MySQL answers it with a deprecation warning.
+                .filter(name -> !name.equals("have_ssl") || available.contains("gtid_strict_mode"))
                 .map(name -> "CONCAT('" + ServerSettings.currentName(name) + "=', @@global." + name + ")")
                 .collect(Collectors.joining(", "));
         return items.isEmpty() ? Optional.empty() : Optional.of("CONCAT_WS(';', " + items + ") AS " + COLUMN);

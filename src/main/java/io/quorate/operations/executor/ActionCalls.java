@@ -7,6 +7,7 @@ import io.quorate.model.ReplicationChannel;
 import io.quorate.model.gtid.MariaDbGtidSet;
 import io.quorate.mysql.BinaryLogFile;
 import io.quorate.mysql.BinaryLogs;
+import io.quorate.mysql.ChannelOption;
 import io.quorate.mysql.FailingTransaction;
 import io.quorate.mysql.ReplicationCredentials;
 import io.quorate.mysql.ServerGateway;
@@ -14,6 +15,7 @@ import io.quorate.mysql.sql.ServerException;
 import io.quorate.operations.executor.StepCalls.Call;
 import io.quorate.operations.plan.ServerAction;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 
 /** Actions on single servers as blocking calls. What can be looked at beforehand is looked at. */
@@ -220,6 +222,9 @@ public final class ActionCalls implements ServerAction.Cases<Call> {
             if (credentials.isEmpty()) {
                 return Optional.of(
                         "the replication account cannot be read from the server; check ReplicationCredentialsQuery");
+            }
+            if (action.disablesTls()) {
+                line.channelSettings().adoptOptions(action.channel(), Map.of(ChannelOption.SSL, "0"));
             }
             line.channelSettings().setCredentials(action.channel(), credentials.get());
             return Optional.empty();

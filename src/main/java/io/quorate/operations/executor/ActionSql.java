@@ -123,6 +123,7 @@ final class ActionSql implements ServerAction.Cases<List<String>> {
 
     @Override
     public List<String> renewAccount(ServerAction.RenewAccount action) {
-        return List.of(sql.setAccount(action.channel()));
+        String account = sql.setAccount(action.channel());
+        return action.disablesTls() ? List.of(sql.disableTls(action.channel()), account) : List.of(account);
     }
 }

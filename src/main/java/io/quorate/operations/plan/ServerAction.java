@@ -247,11 +247,19 @@ public sealed interface ServerAction {
     /**
      * Gives the stopped channel the account that the server's own {@code ReplicationCredentialsQuery} tells, or MySQL's
      * own table of channels.
+     *
+     * @param disablesTls whether TLS is switched off first; credentials that name a key switch it on again
      */
-    record RenewAccount(String channel) implements ServerAction {
+    record RenewAccount(String channel, boolean disablesTls) implements ServerAction {
+
+        public RenewAccount(String channel) {
+            this(channel, false);
+        }
+
         @Override
         public String describe() {
-            return "set the replication account from the credentials on the server";
+            return "set the replication account from the credentials on the server"
+                    + (disablesTls ? ", without TLS, which its source does not offer" : "");
         }
 
         @Override

@@ -254,7 +254,7 @@ public record Rejoin(InstanceKey server, InstanceKey below, boolean isCloned) im
         lender.ifPresent(l -> steps.add(
                 new Step.BorrowAccount(server, channel, l.key(), l.channel().name())));
         if (lender.isEmpty() && pair.returned().replicationCredentialsAvailable()) {
-            steps.add(new Step.Perform(server, new ServerAction.RenewAccount(channel)));
+            steps.add(new Step.Perform(server, new ServerAction.RenewAccount(channel, needsTlsOff(pair))));
         }
         if (pair.positioning() == Positioning.MARIADB_GTID) {
             steps.add(new Step.Perform(server, new ServerAction.ContinueFromOwnLog()));
@@ -291,6 +291,16 @@ public record Rejoin(InstanceKey server, InstanceKey below, boolean isCloned) im
                             new Step.Perform(server, new ServerAction.TurnAwayClients(false)))));
         }
         return stages;
+    }
+
+    /** From MariaDB 11.4 on, a new channel requires TLS by default. An existing channel keeps what its DBA chose. */
+    private static boolean needsTlsOff(Pair pair) {
+        return pair.returned().channels().isEmpty()
+                && pair.successor()
+                        .settings()
+                        .value("have_ssl")
+                        .filter(value -> !value.equals("YES"))
+                        .isPresent();
     }
 
     /** Events that run on another replica too do not belong to the primary role. */
