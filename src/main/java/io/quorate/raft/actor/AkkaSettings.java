@@ -20,6 +20,8 @@ public final class AkkaSettings {
 
     private static final String WRITER = "quorate.raft-writer";
 
+    private static final String PING_TIMEOUT = "quorate.raft-ping-timeout";
+
     private static final String LARGEST_MESSAGE = "2 MiB";
 
     /** Each is as large as the largest message. */
@@ -42,6 +44,12 @@ public final class AkkaSettings {
         values.put("akka.remote.artery.advanced.buffer-pool-size", KEPT_BUFFERS);
         values.put("akka.actor.serializers.peer", "io.quorate.raft.actor.peer.PeerSerializer");
         values.put("akka.actor.serialization-bindings.\"io.quorate.raft.actor.peer.PeerMessage\"", "peer");
+        if (settings.raft()
+                        .electionTimeout()
+                        .compareTo(ConfigFactory.defaultReference().getDuration(PING_TIMEOUT))
+                > 0) {
+            values.put(PING_TIMEOUT, settings.raft().electionTimeout().toMillis() + " ms");
+        }
         writeOnOneThread(settings, values);
         settings.dataCenter().ifPresent(center -> values.put("akka.cluster.roles", List.of(ZONE_ROLE + center)));
         settings.tls().ifPresent(tls -> {

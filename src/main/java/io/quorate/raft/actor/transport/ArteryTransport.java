@@ -1,19 +1,20 @@
 package io.quorate.raft.actor.transport;
 
-import akka.actor.typed.ActorRef;
 import akka.actor.typed.ActorRefResolver;
 import akka.actor.typed.ActorSystem;
 import akka.actor.typed.Behavior;
 import akka.actor.typed.DispatcherSelector;
 import akka.actor.typed.javadsl.ActorContext;
 import akka.actor.typed.javadsl.Behaviors;
+import java.util.OptionalLong;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentMap;
 import java.util.function.Consumer;
 
 /**
  * Messages through Akka's remoting. A peer is an address and a path: whatever process runs there gets the message, known
- * to the Akka cluster or not. Host names are resolved at each connect.
+ * to the Akka cluster or not. Host names are resolved at each connect. {@link LinkRepair} replaces connections that stop
+ * working.
  */
 public final class ArteryTransport implements RaftTransport {
 
@@ -22,6 +23,8 @@ public final class ArteryTransport implements RaftTransport {
 
     private static final String PATH = "/user/raft/" + GATE;
 
+    static final String REPAIR = "links";
+
     /** Where messages go; nowhere at first. */
     private static final class Sink {
         private volatile Consumer<WireMessage> receiver = message -> {};
@@ -29,7 +32,7 @@ public final class ArteryTransport implements RaftTransport {
 
     private final ActorRefResolver resolver;
     private final String systemName;
-    private final ConcurrentMap<String, ActorRef<WireMessage>> peers = new ConcurrentHashMap<>();
+    private final ConcurrentMap<String, Destination> peers = new ConcurrentHashMap<>();
     private final Sink sink;
 
     private ArteryTransport(ActorSystem<?> system, Sink sink) {
@@ -38,11 +41,13 @@ public final class ArteryTransport implements RaftTransport {
         this.sink = sink;
     }
 
-    /** Starts the receiving actor as a child of this one. */
+    /** Starts the receiving actor and the link repair as children of this one. */
     public static ArteryTransport start(ActorContext<?> context) {
         Sink sink = new Sink();
         context.spawn(gate(sink), GATE, DispatcherSelector.fromConfig("quorate.raft-replica"));
-        return new ArteryTransport(context.getSystem(), sink);
+        ArteryTransport transport = new ArteryTransport(context.getSystem(), sink);
+        context.spawn(LinkRepair.create(new ArteryInternals(context.getSystem()), transport.peers), REPAIR);
+        return transport;
     }
 
     private static Behavior<WireMessage> gate(Sink sink) {
@@ -54,11 +59,17 @@ public final class ArteryTransport implements RaftTransport {
 
     @Override
     public void send(String address, WireMessage message) {
-        peers.computeIfAbsent(address, this::resolve).tell(message);
+        peers.computeIfAbsent(address, this::resolve).send(message);
     }
 
-    private ActorRef<WireMessage> resolve(String address) {
-        return resolver.resolveActorRef("akka://" + systemName + "@" + address + PATH);
+    @Override
+    public OptionalLong answeredAtNanos(String address) {
+        Destination peer = peers.get(address);
+        return peer == null ? OptionalLong.empty() : peer.answeredAtNanos();
+    }
+
+    private Destination resolve(String address) {
+        return new Destination(resolver.resolveActorRef("akka://" + systemName + "@" + address + PATH));
     }
 
     @Override

@@ -1,0 +1,119 @@
+package io.quorate.raft.actor.transport;
+
+import akka.actor.Address;
+import akka.actor.ExtendedActorSystem;
+import akka.actor.typed.ActorSystem;
+import akka.remote.RemoteActorRefProvider;
+import akka.remote.UniqueAddress;
+import akka.remote.artery.Association;
+import akka.remote.artery.AssociationState;
+import akka.remote.artery.tcp.ArteryTcpTransport;
+import akka.stream.SharedKillSwitch;
+import java.lang.invoke.MethodHandles;
+import java.lang.invoke.VarHandle;
+import java.lang.reflect.Method;
+import java.util.Objects;
+import java.util.concurrent.ThreadLocalRandom;
+import java.util.concurrent.atomic.AtomicReference;
+import scala.Option;
+import scala.collection.immutable.Map;
+import scala.jdk.javaapi.CollectionConverters;
+
+/**
+ * The repairs for which Artery has no public API. They depend on the internals of Akka 2.8.5; with a version that lacks them,
+ * the constructor fails and the node does not start.
+ *
+ * <p>A repair can lose messages in transit, as any broken connection can. It also voids Akka's delivery guarantee for system
+ * messages, so no actor may watch or deploy an actor on another node.
+ */
+final class ArteryInternals {
+
+    private final ArteryTcpTransport transport;
+    private final VarHandle localAddress;
+    private final VarHandle outboundStreams;
+    private final Method setStopReason;
+
+    ArteryInternals(ActorSystem<?> system) {
+        RemoteActorRefProvider provider =
+                (RemoteActorRefProvider) ((ExtendedActorSystem) system.classicSystem()).provider();
+        transport = (ArteryTcpTransport) provider.transport();
+        try {
+            localAddress = field(akka.remote.artery.ArteryTransport.class, "_localAddress", UniqueAddress.class);
+            outboundStreams = field(Association.class, "streamMatValues", AtomicReference.class);
+            setStopReason =
+                    Association.class.getDeclaredMethod("setStopReason", int.class, Association.StopSignal.class);
+            setStopReason.setAccessible(true);
+        } catch (ReflectiveOperationException e) {
+            throw new IllegalStateException("Quorate needs Akka 2.8.5; check the class path: " + e, e);
+        }
+    }
+
+    private static VarHandle field(Class<?> owner, String name, Class<?> type) throws ReflectiveOperationException {
+        return MethodHandles.privateLookupIn(owner, MethodHandles.lookup()).findVarHandle(owner, name, type);
+    }
+
+    /** Resets the message connection and discards its queue. The next message resolves the host name and connects. */
+    void reconnectMessages(Address peer) {
+        stopStream(transport.association(peer), Association.OrdinaryQueueIndex());
+    }
+
+    /** Resets the control connection but keeps its stream: inbound handshakes can block while that stream restarts. */
+    void reconnectControl(Address peer) {
+        SharedKillSwitch connection =
+                transport.association(peer).associationState().controlIdleKillSwitch();
+        if (connection != null) {
+            connection.abort(Association.OutboundStreamStopIdleSignal$.MODULE$);
+        }
+    }
+
+    /** Makes this node exchange messages again with a peer that it has quarantined. Returns whether it had. */
+    boolean liftQuarantine(Address peer) {
+        Association association = transport.association(peer);
+        AssociationState quarantined = association.associationState();
+        if (!quarantined.isQuarantined()) {
+            return false;
+        }
+        AssociationState lifted =
+                AssociationState.apply().withControlIdleKillSwitch(quarantined.controlIdleKillSwitch());
+        while (lifted.incarnation() <= quarantined.incarnation()) {
+            lifted = lifted.newIncarnation(quarantined.uniqueRemoteAddress().get());
+        }
+        return association.swapState(quarantined, lifted);
+    }
+
+    /**
+     * Restarts all outbound streams under a new UID, which ends every quarantine of this node at its peers. The listener,
+     * the inbound connections and the Akka Cluster membership stay as they are.
+     */
+    void restartWithNewUid() {
+        localAddress.setVolatile(
+                transport,
+                new UniqueAddress(
+                        transport.defaultAddress(), ThreadLocalRandom.current().nextLong()));
+        // Each stream writes the UID that it was started with into its messages.
+        for (Address peer : CollectionConverters.asJava(transport.remoteAddresses())) {
+            Association association = transport.association(peer);
+            stopStream(association, Association.ControlQueueIndex());
+            stopStream(association, Association.OrdinaryQueueIndex());
+        }
+    }
+
+    /** With this stop reason Artery restarts the stream on its next use, without a warning and without a quarantine. */
+    private void stopStream(Association association, int queue) {
+        @SuppressWarnings("unchecked")
+        var streams =
+                (AtomicReference<Map<Object, Association.OutboundStreamMatValues>>) outboundStreams.get(association);
+        Option<Association.OutboundStreamMatValues> stream =
+                Objects.requireNonNull(streams.get()).get(queue);
+        if (stream.isEmpty() || stream.get().streamKillSwitch() == null) {
+            return;
+        }
+        var reason = Association.OutboundStreamStopQuarantinedSignal$.MODULE$;
+        try {
+            setStopReason.invoke(association, queue, reason);
+        } catch (ReflectiveOperationException e) {
+            throw new IllegalStateException("cannot reset the connection to " + association.remoteAddress(), e);
+        }
+        stream.get().streamKillSwitch().abort(reason);
+    }
+}

@@ -1,0 +1,68 @@
+package io.quorate.raft.actor.transport;
+
+import akka.actor.Address;
+import akka.actor.typed.ActorRef;
+import io.quorate.raft.core.log.Entry;
+import io.quorate.raft.core.message.AppendRequest;
+import io.quorate.raft.core.message.SnapshotChunk;
+import java.util.OptionalLong;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicLong;
+
+/** The Raft actor of another node, with the traffic statistics that {@link LinkRepair} needs. Thread-safe. */
+final class Destination {
+
+    private final ActorRef<WireMessage> gate;
+    private final AtomicLong sentBytes = new AtomicLong();
+    private final AtomicBoolean used = new AtomicBoolean(true);
+    private volatile OptionalLong answeredAtNanos = OptionalLong.empty();
+
+    Destination(ActorRef<WireMessage> gate) {
+        this.gate = gate;
+    }
+
+    /** Has no host if the configured address is invalid or belongs to this node. */
+    Address address() {
+        return gate.path().address();
+    }
+
+    void send(WireMessage message) {
+        used.set(true);
+        sentBytes.addAndGet(dataBytes(message.payload()));
+        gate.tell(message);
+    }
+
+    private static long dataBytes(Payload payload) {
+        long bytes = 0;
+        if (payload instanceof Payload.Forward forward) {
+            bytes = forward.data().size();
+        } else if (payload instanceof Payload.Protocol protocol) {
+            if (protocol.message() instanceof SnapshotChunk chunk) {
+                bytes = chunk.data().size();
+            } else if (protocol.message() instanceof AppendRequest append) {
+                for (Entry entry : append.entries()) {
+                    bytes += entry.sizeBytes();
+                }
+            }
+        }
+        return bytes;
+    }
+
+    /** The total size of the commands, entries and snapshot chunks sent. */
+    long sentBytes() {
+        return sentBytes.get();
+    }
+
+    /** Whether a message was sent since the previous call. */
+    boolean takeUsed() {
+        return used.getAndSet(false);
+    }
+
+    void answered(long nowNanos) {
+        answeredAtNanos = OptionalLong.of(nowNanos);
+    }
+
+    OptionalLong answeredAtNanos() {
+        return answeredAtNanos;
+    }
+}

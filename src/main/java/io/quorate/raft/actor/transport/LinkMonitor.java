@@ -1,0 +1,96 @@
+package io.quorate.raft.actor.transport;
+
+import java.util.EnumSet;
+import java.util.Set;
+
+/**
+ * Decides when the two outbound connections to one node are pinged and replaced. Artery opens a message connection, which
+ * carries Raft, and a control connection, which carries Akka Cluster's heartbeats.
+ *
+ * <p>Only a reply counts as proof, because receiving from a node says nothing about the connections to it. Time is counted in
+ * ticks, so a pause of this process is not mistaken for silence of the other. The timeout never grows with the length of an
+ * outage. Not thread-safe.
+ */
+final class LinkMonitor {
+
+    enum Action {
+        PING_MESSAGES,
+        PING_CONTROL,
+        RECONNECT_MESSAGES,
+        RECONNECT_CONTROL
+    }
+
+    private static final int MESSAGE_PING_TICKS = 2;
+    private static final int CONTROL_PING_TICKS = 4;
+
+    /** The slowest link on which a ping may wait behind log entries and snapshots. */
+    private static final long SLOWEST_BYTES_PER_TICK = 16 * 1024;
+
+    private static final long LONGEST_TRANSFER_TICKS = 150;
+
+    private final int timeoutTicks;
+    private int messageSilence = MESSAGE_PING_TICKS - 1;
+    private int controlSilence;
+    private long deliveredBytes;
+    private boolean repliedSinceReconnect;
+
+    /** @param timeoutTicks how long a ping may stay unanswered */
+    LinkMonitor(int timeoutTicks) {
+        this.timeoutTicks = timeoutTicks;
+    }
+
+    /** @param sentBytes the total that {@link #tick} was given when the answered ping was sent */
+    void onMessageReply(long sentBytes) {
+        messageSilence = 0;
+        deliveredBytes = Math.max(deliveredBytes, sentBytes);
+        repliedSinceReconnect = true;
+    }
+
+    void onControlReply() {
+        controlSilence = 0;
+        repliedSinceReconnect = true;
+    }
+
+    /** Whether the node has replied on the current connections. */
+    boolean hasReplied() {
+        return repliedSinceReconnect;
+    }
+
+    /** @param sentBytes the total size of all entries and snapshot chunks sent to the node so far */
+    Set<Action> tick(long sentBytes) {
+        messageSilence++;
+        controlSilence++;
+        if (messageSilence >= MESSAGE_PING_TICKS + timeoutTicks + transferTicks(sentBytes)) {
+            messageSilence = MESSAGE_PING_TICKS - 1;
+            controlSilence = CONTROL_PING_TICKS - 1;
+            deliveredBytes = sentBytes;
+            repliedSinceReconnect = false;
+            return EnumSet.of(Action.RECONNECT_MESSAGES, Action.RECONNECT_CONTROL);
+        }
+        Set<Action> actions = EnumSet.noneOf(Action.class);
+        if (messageSilence >= MESSAGE_PING_TICKS) {
+            actions.add(Action.PING_MESSAGES);
+        }
+        boolean messagesAreLate = messageSilence > MESSAGE_PING_TICKS;
+        if (!repliedSinceReconnect) {
+            // Control messages queue up while a node is down, so it gets one ping per pair of connections.
+            controlSilence--;
+            if (messageSilence == MESSAGE_PING_TICKS + 1) {
+                actions.add(Action.PING_CONTROL);
+            }
+        } else if (!messagesAreLate && controlSilence >= CONTROL_PING_TICKS + timeoutTicks) {
+            controlSilence = CONTROL_PING_TICKS - 1;
+            actions.add(Action.RECONNECT_CONTROL);
+        } else if (messagesAreLate || controlSilence >= CONTROL_PING_TICKS) {
+            actions.add(Action.PING_CONTROL);
+        }
+        return actions;
+    }
+
+    /** Reconnecting would restart a slow transfer forever. Replies to control pings show that the path still works. */
+    private long transferTicks(long sentBytes) {
+        return repliedSinceReconnect && controlSilence < timeoutTicks
+                ? Math.min(LONGEST_TRANSFER_TICKS, (sentBytes - deliveredBytes) / SLOWEST_BYTES_PER_TICK)
+                : 0;
+    }
+}

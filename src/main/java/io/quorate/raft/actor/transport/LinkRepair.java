@@ -1,0 +1,189 @@
+package io.quorate.raft.actor.transport;
+
+import akka.actor.ActorIdentity;
+import akka.actor.ActorRef;
+import akka.actor.Address;
+import akka.actor.ExtendedActorSystem;
+import akka.actor.Identify;
+import akka.actor.typed.Behavior;
+import akka.actor.typed.SupervisorStrategy;
+import akka.actor.typed.javadsl.ActorContext;
+import akka.actor.typed.javadsl.Adapter;
+import akka.actor.typed.javadsl.Behaviors;
+import akka.remote.artery.QuarantinedEvent;
+import akka.remote.artery.ThisActorSystemQuarantinedEvent;
+import io.quorate.raft.actor.transport.LinkMonitor.Action;
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.ConcurrentMap;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Pings every address that Raft sends to, and repairs what Artery does not: a connection that TCP keeps retransmitting on, and
+ * a quarantine. The pings are Akka's {@link Identify}, which nodes of every version answer.
+ */
+final class LinkRepair {
+
+    private static final Logger LOG = LoggerFactory.getLogger(LinkRepair.class);
+
+    private static final Duration TICK = Duration.ofSeconds(1);
+
+    /** Raft greets every member every five seconds, so an address that is unused for this long is not a member's. */
+    private static final int FORGET_AFTER_TICKS = 60;
+
+    /** A peer that lifts its quarantines stops announcing one at once. */
+    private static final int RECENT_NOTICE_TICKS = 2;
+
+    /** Artery sends to this path over the control connection. The path answers even where no actor has it. */
+    private static final String CONTROL_PATH = "/system/cluster/heartbeatReceiver";
+
+    private static final String MESSAGE_PATH = "/system";
+    private static final String CLUSTER_DAEMON = "/system/cluster/core/daemon";
+
+    /** A ping's ID is this word or the bytes sent before the ping, then a space and the address. */
+    private static final String CONTROL = "control";
+
+    private enum Tick {
+        INSTANCE
+    }
+
+    private final class Link {
+        private final Destination destination;
+        private final LinkMonitor monitor = new LinkMonitor(timeoutTicks);
+        private final ActorRef messageEcho;
+        private final ActorRef controlEcho;
+        private long usedAtTick = ticks;
+        private long quarantineNoticeUntilTick;
+
+        Link(Destination destination) {
+            this.destination = destination;
+            this.messageEcho = system.provider().resolveActorRef(destination.address() + MESSAGE_PATH);
+            this.controlEcho = system.provider().resolveActorRef(destination.address() + CONTROL_PATH);
+        }
+    }
+
+    private final ExtendedActorSystem system;
+    private final ActorRef self;
+    private final ArteryInternals artery;
+    private final ConcurrentMap<String, Destination> destinations;
+    private final int timeoutTicks;
+    private final Map<String, Link> links = new HashMap<>();
+    private long ticks;
+
+    private LinkRepair(
+            ActorContext<Object> context, ArteryInternals artery, ConcurrentMap<String, Destination> destinations) {
+        this.system = (ExtendedActorSystem) context.getSystem().classicSystem();
+        this.self = Adapter.toClassic(context.getSelf());
+        this.artery = artery;
+        this.destinations = destinations;
+        this.timeoutTicks = (int) system.settings()
+                .config()
+                .getDuration("quorate.raft-ping-timeout")
+                .dividedBy(TICK);
+    }
+
+    /** @param destinations by {@code host:port}; the transport adds them and this actor removes the unused ones */
+    static Behavior<Object> create(ArteryInternals artery, ConcurrentMap<String, Destination> destinations) {
+        Behavior<Object> behavior = Behaviors.setup(context -> Behaviors.withTimers(timers -> {
+            timers.startTimerWithFixedDelay(Tick.INSTANCE, TICK);
+            LinkRepair repair = new LinkRepair(context, artery, destinations);
+            repair.subscribe();
+            return Behaviors.receiveMessage(message -> {
+                repair.receive(message);
+                return Behaviors.same();
+            });
+        }));
+        return Behaviors.supervise(behavior).onFailure(SupervisorStrategy.resume());
+    }
+
+    private void subscribe() {
+        system.getEventStream().subscribe(self, QuarantinedEvent.class);
+        system.getEventStream().subscribe(self, ThisActorSystemQuarantinedEvent.class);
+        system.actorSelection(CLUSTER_DAEMON).tell(new Identify(CLUSTER_DAEMON), self);
+    }
+
+    private void receive(Object message) {
+        if (message instanceof Tick) {
+            onTick();
+        } else if (message instanceof ActorIdentity reply && CLUSTER_DAEMON.equals(reply.correlationId())) {
+            // Akka Cluster would mark a quarantined member as unreachable for the rest of that member's life.
+            reply.getActorRef()
+                    .ifPresent(daemon -> system.getEventStream().unsubscribe(daemon, QuarantinedEvent.class));
+        } else if (message instanceof ActorIdentity reply) {
+            onReply(String.valueOf(reply.correlationId()));
+        } else if (message instanceof QuarantinedEvent event) {
+            Address peer = event.uniqueAddress().address();
+            artery.liftQuarantine(peer);
+            LOG.info("Lifted the quarantine of {}; no restart is needed", peer.hostPort());
+        } else if (message instanceof ThisActorSystemQuarantinedEvent notice) {
+            linkTo(notice.remoteAddress().address())
+                    .ifPresent(link -> link.quarantineNoticeUntilTick = ticks + RECENT_NOTICE_TICKS);
+        }
+    }
+
+    private Optional<Link> linkTo(Address peer) {
+        return links.values().stream()
+                .filter(link -> link.destination.address().equals(peer))
+                .findFirst();
+    }
+
+    private void onReply(String id) {
+        String[] parts = id.split(" ", 2);
+        Link link = links.get(parts[parts.length - 1]);
+        if (link == null) {
+            return;
+        }
+        if (parts[0].equals(CONTROL)) {
+            link.monitor.onControlReply();
+        } else {
+            link.monitor.onMessageReply(Long.parseLong(parts[0]));
+        }
+        link.destination.answered(System.nanoTime());
+    }
+
+    private void onTick() {
+        ticks++;
+        destinations.forEach((address, destination) -> {
+            if (destination.address().hasGlobalScope()) {
+                check(address, links.computeIfAbsent(address, unused -> new Link(destination)));
+            }
+        });
+    }
+
+    private void check(String address, Link link) {
+        if (link.destination.takeUsed()) {
+            link.usedAtTick = ticks;
+        } else if (ticks - link.usedAtTick > FORGET_AFTER_TICKS) {
+            destinations.remove(address);
+            links.remove(address);
+            return;
+        }
+        Address peer = link.destination.address();
+        // Akka Cluster also quarantines a member that it removes, which may be alive. That publishes no
+        // QuarantinedEvent.
+        artery.liftQuarantine(peer);
+        boolean hadReplied = link.monitor.hasReplied();
+        long sentBytes = link.destination.sentBytes();
+        Set<Action> actions = link.monitor.tick(sentBytes);
+        if (actions.contains(Action.RECONNECT_MESSAGES) && ticks <= link.quarantineNoticeUntilTick) {
+            LOG.warn("The node at {} keeps this node in quarantine; reconnecting to all nodes with a new UID", address);
+            artery.restartWithNewUid();
+            return;
+        }
+        if (actions.contains(Action.RECONNECT_MESSAGES) && hadReplied) {
+            LOG.info("No reply from the node at {} for {} s; reconnecting", address, timeoutTicks);
+        }
+        for (Action action : actions) {
+            switch (action) {
+                case PING_MESSAGES -> link.messageEcho.tell(new Identify(sentBytes + " " + address), self);
+                case PING_CONTROL -> link.controlEcho.tell(new Identify(CONTROL + " " + address), self);
+                case RECONNECT_MESSAGES -> artery.reconnectMessages(peer);
+                case RECONNECT_CONTROL -> artery.reconnectControl(peer);
+            }
+        }
+    }
+}

@@ -1,0 +1,104 @@
+package io.quorate.cluster;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.locks.LockSupport;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.Assumptions;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.TestInstance;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Nodes with host names, in network namespaces with the kernel's default TCP settings. */
+@TestInstance(TestInstance.Lifecycle.PER_CLASS)
+class LinkHealingIT {
+
+    private static final List<String> NAMES = List.of("node1.quorate.test", "node2.quorate.test", "node3.quorate.test");
+
+    /** TCP retransmits about 51 s and 105 s after the first loss, and not in between. */
+    private static final Duration LONG_PARTITION = Duration.ofSeconds(57);
+
+    private static final Duration BEFORE_NEXT_RETRANSMISSION = Duration.ofSeconds(40);
+
+    private NamespaceNetwork network;
+    private HostsFile hosts;
+    private NodeGroup group;
+    private Keys keys;
+
+    @BeforeAll
+    void start(@TempDir Path folder) {
+        NamespaceNetwork.firewallUnavailable().ifPresent(Assumptions::abort);
+        network = NamespaceNetwork.open(NAMES.size());
+        hosts = new HostsFile(folder);
+        for (int i = 0; i < NAMES.size(); i++) {
+            hosts.set(NAMES.get(i), network.address(i));
+        }
+        NodeOptions options =
+                NodeOptions.classes().withJvm(hosts.jvmOption()).with("RaftBind", NodeFile.text("0.0.0.0"));
+        group = NodeGroup.of(network, options, NAMES, Map.of());
+        group.start();
+        keys = new Keys(group);
+    }
+
+    @AfterAll
+    void end() {
+        if (group != null) {
+            group.close();
+        }
+        if (network != null) {
+            network.close();
+        }
+    }
+
+    @Test
+    void aNodeThatVanishesAndReturnsAtANewAddressCountsAgain() {
+        ClusterNode moved = group.aFollower();
+        keys.write(moved, "before-move", "1");
+
+        String address = network.changeAddress(moved.number());
+        moved.kill();
+        hosts.set(NAMES.get(moved.number()), address);
+        moved.start();
+
+        group.awaitHealthy();
+        ClusterNode third = group.others(moved).get(0);
+        third.kill();
+        keys.write(moved, "after-move", "2");
+        assertThat(keys.read(moved, "before-move")).isEqualTo("1");
+        third.start();
+        group.awaitHealthy();
+    }
+
+    @Test
+    @Tag("long")
+    void aRunningNodeIsFoundAtANewAddress() {
+        ClusterNode moved = group.aFollower();
+        hosts.set(NAMES.get(moved.number()), network.changeAddress(moved.number()));
+        keys.write(group.others(moved).get(0), "running-move", "1");
+        assertThat(keys.read(moved, "running-move")).isEqualTo("1");
+        group.awaitHealthy();
+    }
+
+    @Test
+    @Tag("long")
+    void aLongOneWayPartitionHealsWithoutWaitingForTcp() {
+        ClusterNode leader = group.leader();
+        ClusterNode deaf = group.others(leader).get(0);
+        long term = group.term();
+        group.others(deaf).forEach(other -> network.drop(other.number(), deaf.number()));
+        keys.write(leader, "partition", "1");
+        LockSupport.parkNanos(LONG_PARTITION.toNanos());
+
+        network.heal();
+
+        group.await(deaf + " is healthy", BEFORE_NEXT_RETRANSMISSION, deaf::isHealthy);
+        assertThat(keys.read(deaf, "partition")).isEqualTo("1");
+        group.assertUndisturbedSince(term);
+    }
+}
