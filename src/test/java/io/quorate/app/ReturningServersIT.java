@@ -12,6 +12,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.quorate.model.RecoveryRecord;
+import io.quorate.sandbox.Lossless;
 import io.quorate.sandbox.SandboxServer;
 import io.quorate.sandbox.ServerDistribution;
 import io.quorate.sandbox.StallableLink;
@@ -20,12 +21,14 @@ import java.sql.Connection;
 import java.sql.SQLException;
 import java.sql.Statement;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** A server that returns with more or fewer transactions than the others is not mistaken for an equal one. */
 @Tag("long")
@@ -169,6 +172,40 @@ class ReturningServersIT {
             assertThat(isSuccessful(recovery))
                     .as("%s", s.fixture.steps(recovery))
                     .isFalse();
+        }
+    }
+
+    // https://github.com/signal18/replication-manager/issues/1696, with the report's two servers
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void theOnlyReplicaLosesItsRelayLogsAndTheLossIsRecorded(boolean isSemiSync) {
+        try (FailoverFixture fixture = FailoverFixture.start(
+                MARIADB_11_4,
+                builder -> (isSemiSync ? builder.with(Lossless.options(MARIADB_11_4)) : builder).replicas(1),
+                Map.of("InstancePollSeconds", 1))) {
+            SandboxServer primary = fixture.primary();
+            SandboxServer replica = fixture.server("replica1");
+            if (isSemiSync) {
+                Lossless.await(primary, true);
+            }
+            NumberedRows rows = NumberedRows.in(fixture);
+            rows.write(primary, 1);
+            rows.awaitOn(replica);
+            replica.execute("STOP REPLICA SQL_THREAD");
+            rows.write(primary, 20);
+            awaitReceived(replica, primary);
+            fixture.awaitRounds(3);
+            replica.kill();
+            primary.kill();
+            fixture.awaitDiagnosis(primary, "DeadMasterAndReplicas", "");
+
+            replica.start();
+
+            RecoveryRecord.Result result = fixture.awaitRecovery().result().orElseThrow();
+            assertThat(rows.areOn(replica)).isFalse();
+            assertThat(result.loss().flatMap(RecoveryRecord.Loss::count)).contains(20L);
+            // Only semi-sync had promised these rows.
+            assertThat(result.isSuccessful()).isEqualTo(!isSemiSync);
         }
     }
 
