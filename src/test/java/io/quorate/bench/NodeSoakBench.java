@@ -1,0 +1,80 @@
+package io.quorate.bench;
+
+import io.quorate.cluster.NodeSoak;
+import io.quorate.cluster.NodeSoak.Programme;
+import io.quorate.cluster.NodeSoak.Round;
+import io.quorate.sandbox.Sandbox;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.function.Function;
+import java.util.stream.Stream;
+
+/**
+ * Random faults of three and five nodes, each followed by a failover. Exits with 1 unless every round passed.
+ *
+ * <p>Arguments: number of rounds (20), seed (printed), number of the first round (1), then any of {@code keep-going},
+ * {@code busy-machine} and scripts of forced rounds, such as {@code 5+PARTITION@0+WIPE@2+8s}.
+ */
+public final class NodeSoakBench {
+
+    private static final String BUSY_MACHINE = "busy-machine";
+    private static final String KEEP_GOING = "keep-going";
+
+    private NodeSoakBench() {}
+
+    public static void main(String[] args) {
+        int rounds = args.length > 0 ? Integer.parseInt(args[0]) : 20;
+        long seed = args.length > 1 ? Long.parseLong(args[1]) : System.nanoTime();
+        int first = args.length > 2 ? Integer.parseInt(args[2]) : 1;
+        List<String> scripts = new ArrayList<>(Stream.of(args).skip(3).toList());
+        boolean keepsGoing = scripts.remove(KEEP_GOING);
+        Duration limit = Duration.ofSeconds(scripts.remove(BUSY_MACHINE) ? 120 : 30);
+        Programme programme = new Programme(seed, first, rounds, limit, keepsGoing, scripts);
+        Report.begin("Node soak: " + rounds + " rounds of seed " + seed + ", limit " + limit.toSeconds() + " s");
+        List<Round> passed = new ArrayList<>();
+        try (Sandbox sandbox = Sandbox.open(message -> {})) {
+            NodeSoak.play(
+                    sandbox,
+                    programme,
+                    round -> {
+                        passed.add(round);
+                        print(round);
+                    },
+                    failure -> Report.line("%s", failure));
+        } catch (AssertionError | IllegalArgumentException e) {
+            Report.line("%s", String.valueOf(e.getMessage()));
+        }
+        Report.line("%n%d of %d rounds passed; load average after: %s", passed.size(), rounds, Machine.load());
+        if (!passed.isEmpty()) {
+            Report.line("Seconds, median (extremes)");
+            Report.line("until every node is healthy  %s", summary(passed, Round::healing));
+            Report.line("failover                     %s", summary(passed, Round::failover));
+            Report.line("round                        %s", summary(passed, Round::length));
+        }
+        System.exit(passed.size() == rounds ? 0 : 1);
+    }
+
+    private static void print(Round round) {
+        Report.line(
+                "%4d  healthy after %4.1f s, failover %4.1f s, round %3.0f s  %s",
+                round.number(),
+                seconds(round.healing()),
+                seconds(round.failover()),
+                seconds(round.length()),
+                round.script());
+        round.exits().forEach(exit -> Report.line("      %s", exit));
+    }
+
+    private static String summary(List<Round> rounds, Function<Round, Duration> part) {
+        return new Series(rounds.stream()
+                        .map(part)
+                        .mapToDouble(NodeSoakBench::seconds)
+                        .toArray())
+                .summary("%.1f");
+    }
+
+    private static double seconds(Duration duration) {
+        return duration.toMillis() / 1000.0;
+    }
+}

@@ -1,0 +1,121 @@
+package io.quorate.cluster;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.ObjectMapper;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.locks.LockSupport;
+
+/** A client at each node that writes new keys, each once, and remembers which were acknowledged. */
+final class KeyWriters implements AutoCloseable {
+
+    private static final ObjectMapper JSON = new ObjectMapper();
+    private static final Duration BETWEEN_WRITES = Duration.ofMillis(250);
+    private static final Duration LONGEST_ANSWER = Duration.ofSeconds(3);
+
+    /** Below the limit of one listing. */
+    private static final int KEYS_PER_PREFIX = 5_000;
+
+    private final AtomicInteger numbers = new AtomicInteger();
+    private final List<Integer> acknowledged = Collections.synchronizedList(new ArrayList<>());
+    private final Map<ClusterNode, Long> lastAcknowledgedCall = new ConcurrentHashMap<>();
+    private volatile String padding = "";
+    private volatile boolean isOver;
+
+    KeyWriters(NodeGroup group) {
+        for (ClusterNode node : group.nodes()) {
+            Thread writer = new Thread(() -> write(node), "key-writer-" + node.number());
+            writer.setDaemon(true);
+            writer.start();
+        }
+    }
+
+    private void write(ClusterNode node) {
+        try (PlainHttp http = node.connect(LONGEST_ANSWER)) {
+            while (!isOver) {
+                int number = numbers.incrementAndGet();
+                long call = System.nanoTime();
+                if (isAcknowledged(http, number)) {
+                    acknowledged.add(number);
+                    lastAcknowledgedCall.put(node, call);
+                }
+                LockSupport.parkNanos(BETWEEN_WRITES.toNanos());
+            }
+        }
+    }
+
+    private boolean isAcknowledged(PlainHttp http, int number) {
+        String body = "{\"%s\":\"%d\",\"padding\":\"%s\"}".formatted(key(number), number, padding);
+        try {
+            return http.send("POST", "/hraftd/key", "", body).isOk();
+        } catch (IOException noAnswer) {
+            return false;
+        }
+    }
+
+    private static String key(int number) {
+        return prefix(number) + number;
+    }
+
+    private static String prefix(int number) {
+        return "soak/" + number / KEYS_PER_PREFIX + "/";
+    }
+
+    /** Large writes make a node's files grow, which a full disk needs in order to fail. */
+    void setPadding(int bytes) {
+        padding = "x".repeat(bytes);
+    }
+
+    int count() {
+        return acknowledged.size();
+    }
+
+    /** Whether the node acknowledged a write that was sent after this {@link System#nanoTime}. */
+    boolean isServedBy(ClusterNode node, long since) {
+        return lastAcknowledgedCall.getOrDefault(node, since) - since > 0;
+    }
+
+    /** The acknowledged keys that a linearizable read at this node lacks; empty if the node does not answer. */
+    Optional<List<String>> missingOn(ClusterNode node) {
+        List<Integer> expected = List.of(acknowledged.toArray(Integer[]::new));
+        Map<String, String> stored = new HashMap<>();
+        for (String prefix :
+                expected.stream().map(KeyWriters::prefix).distinct().toList()) {
+            Optional<PlainHttp.Answer> answer = node.get(
+                            "/hraftd/list?consistency=linearizable&limit=" + KEYS_PER_PREFIX + "&prefix=" + prefix)
+                    .filter(PlainHttp.Answer::isOk);
+            if (answer.isEmpty()) {
+                return Optional.empty();
+            }
+            for (JsonNode entry : parse(answer.get().body()).path("keys")) {
+                stored.put(entry.path("key").asText(), entry.path("value").asText());
+            }
+        }
+        return Optional.of(expected.stream()
+                .filter(number -> !number.toString().equals(stored.get(key(number))))
+                .map(KeyWriters::key)
+                .toList());
+    }
+
+    private static JsonNode parse(String json) {
+        try {
+            return JSON.readTree(json);
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+    }
+
+    @Override
+    public void close() {
+        isOver = true;
+    }
+}

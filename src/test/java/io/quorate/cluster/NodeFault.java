@@ -1,0 +1,74 @@
+package io.quorate.cluster;
+
+import java.time.Duration;
+import java.util.function.BiConsumer;
+
+/** What the node soak does to a node. {@link NodeSoakCluster#endFaults} undoes whatever lasts. */
+enum NodeFault {
+    PARTITION(Scope.NODE_NETWORK, (cluster, target) -> {
+        cluster.peersOf(target.node()).forEach(peer -> cluster.dropBothWays(target.node(), peer));
+    }),
+    SPLIT(Scope.PAIR_NETWORK, (cluster, target) -> {
+        cluster.peersOf(target.node(), target.partner()).forEach(peer -> {
+            cluster.dropBothWays(target.node(), peer);
+            cluster.dropBothWays(target.partner(), peer);
+        });
+    }),
+    BROKEN_LINK(Scope.PAIR_NETWORK, (cluster, target) -> cluster.dropBothWays(target.node(), target.partner())),
+    ONE_WAY_OUT(Scope.NODE_NETWORK, (cluster, target) -> {
+        cluster.peersOf(target.node()).forEach(peer -> cluster.network().drop(target.node(), peer));
+    }),
+    ONE_WAY_IN(Scope.NODE_NETWORK, (cluster, target) -> {
+        cluster.peersOf(target.node()).forEach(peer -> cluster.network().drop(peer, target.node()));
+    }),
+    BLACKOUT(Scope.NODE_NETWORK, (cluster, target) -> {
+        PARTITION.begin(cluster, target);
+        cluster.network().dropServerTraffic(target.node());
+    }),
+    RESETS(Scope.NODE_NETWORK, (cluster, target) -> cluster.keepResetting(target.node())),
+    REJECT(Scope.NODE_NETWORK, (cluster, target) -> {
+        cluster.peersOf(target.node()).forEach(peer -> cluster.network().reject(peer, target.node()));
+    }),
+    NEW_ADDRESS(Scope.NODE_NETWORK, (cluster, target) -> cluster.changeAddress(target.node())),
+    MOVE(Scope.PROCESS, (cluster, target) -> cluster.move(target.node())),
+    PAUSE(Scope.PROCESS, (cluster, target) -> cluster.pause(target.node())),
+    CLOCK_BACK(Scope.CLOCK, (cluster, target) -> cluster.stepClock(target.node(), Duration.ofHours(-2))),
+    CLOCK_FORWARD(Scope.CLOCK, (cluster, target) -> cluster.stepClock(target.node(), Duration.ofHours(26))),
+    FULL_DISK(Scope.PROCESS, (cluster, target) -> cluster.fillDisk(target.node())),
+    HUNG_DISK(Scope.PROCESS, (cluster, target) -> cluster.freezeDisk(target.node())),
+    WIPE(Scope.STORE, (cluster, target) -> cluster.wipe(target.node())),
+    ROLLBACK(Scope.STORE, (cluster, target) -> cluster.restoreSnapshot(target.node()));
+
+    /** Decides which faults can be combined. */
+    enum Scope {
+        NODE_NETWORK,
+        /** Also affects the target's partner. */
+        PAIR_NETWORK,
+        CLOCK,
+        /** Stops or restarts the process. */
+        PROCESS,
+        /** Restarts the process without some of its data. */
+        STORE
+    }
+
+    /** Node numbers. */
+    record Target(int node, int partner) {}
+
+    private final Scope scope;
+
+    @SuppressWarnings("ImmutableEnumChecker") // the lambdas have no state
+    private final BiConsumer<NodeSoakCluster, Target> action;
+
+    NodeFault(Scope scope, BiConsumer<NodeSoakCluster, Target> action) {
+        this.scope = scope;
+        this.action = action;
+    }
+
+    Scope scope() {
+        return scope;
+    }
+
+    void begin(NodeSoakCluster cluster, Target target) {
+        action.accept(cluster, target);
+    }
+}

@@ -1,0 +1,76 @@
+package io.quorate.cluster;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.ObjectMapper;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.net.HttpURLConnection;
+import java.net.Proxy;
+import java.net.URI;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+
+/** What the node soak asks a node about itself. */
+final class NodeHealth {
+
+    private static final ObjectMapper JSON = new ObjectMapper();
+    private static final int TIMEOUT_MILLIS = 10_000;
+
+    /** Stepped clocks cause the first problem, and a busy machine the second. Neither prevents a failover. */
+    private static final Set<String> TOLERATED = Set.of("clock_skew", "probes_late");
+
+    private NodeHealth() {}
+
+    /** Why the node is not a healthy voter among this many; empty if it is. */
+    static Optional<String> complaint(ClusterNode node, int size) {
+        for (String route : List.of("raft-health", "health")) {
+            Optional<PlainHttp.Answer> answer = node.get("/api/" + route);
+            if (answer.filter(PlainHttp.Answer::isOk).isEmpty()) {
+                return Optional.of(
+                        route + " gives " + answer.map(String::valueOf).orElse("no answer"));
+            }
+        }
+        Optional<JsonNode> status = read(node, "node");
+        if (status.isEmpty()) {
+            return Optional.of("v2/node fails");
+        }
+        JsonNode problems = status.get().path("problems");
+        if (!TOLERATED.containsAll(problems.findValuesAsText("code"))) {
+            return Optional.of("reports " + problems);
+        }
+        int voters = Statistics.voters(node);
+        return voters == size ? Optional.empty() : Optional.of("counts " + voters + " voters");
+    }
+
+    /** An API v2 document; empty unless the status is 200. */
+    static Optional<JsonNode> read(ClusterNode node, String path) {
+        return node.get("/api/v2/" + path).filter(PlainHttp.Answer::isOk).map(answer -> {
+            try {
+                return JSON.readTree(answer.body());
+            } catch (IOException e) {
+                throw new UncheckedIOException(e);
+            }
+        });
+    }
+
+    /** The difference between the node's {@code Date} header and the real time; empty if the node does not answer. */
+    static Optional<Duration> clockOffset(ClusterNode node) {
+        URI uri = URI.create(
+                "http://" + node.http().getHostString() + ":" + node.http().getPort() + "/api/health");
+        try {
+            HttpURLConnection connection = (HttpURLConnection) uri.toURL().openConnection(Proxy.NO_PROXY);
+            connection.setConnectTimeout(TIMEOUT_MILLIS);
+            connection.setReadTimeout(TIMEOUT_MILLIS);
+            long date = connection.getDate();
+            connection.disconnect();
+            return date == 0
+                    ? Optional.empty()
+                    : Optional.of(Duration.between(Instant.now(), Instant.ofEpochMilli(date)));
+        } catch (IOException noAnswer) {
+            return Optional.empty();
+        }
+    }
+}

@@ -1,0 +1,152 @@
+package io.quorate.cluster;
+
+import io.quorate.cluster.NodeFault.Scope;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Set;
+import java.util.SplittableRandom;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+
+/**
+ * One round of the node soak. Nodes are named by role: 0 leads when the round begins, and the others follow in the order
+ * of their numbers. {@link #toString} gives the script that {@link #parse} reads.
+ *
+ * @param size the number of nodes
+ * @param faults begin one after another in the first half of {@code length}, and end together
+ * @param killsLeader whether the minority that dies with the primary must include the leader
+ */
+record NodeRoundPlan(int size, List<Injection> faults, Duration length, boolean killsLeader) {
+
+    private static final String KILL_LEADER = "KILL_LEADER";
+
+    /** Another size needs new processes, so sizes come in blocks of rounds. */
+    private static final int BLOCK = 20;
+
+    private static final int OF_THREE_NODES_IN_A_BLOCK = 12;
+
+    /** Longer than the default {@code RaftBackendGoneSeconds}, and than the time after which a member is reported. */
+    private static final Duration LONG = Duration.ofSeconds(35);
+
+    record Injection(NodeFault fault, int role) {
+        @Override
+        public String toString() {
+            return fault + "@" + role;
+        }
+    }
+
+    NodeRoundPlan {
+        faults = List.copyOf(faults);
+    }
+
+    /** Depends only on the seed and the round's number, which counts from 1. */
+    static NodeRoundPlan draw(long seed, int number) {
+        SplittableRandom random = new SplittableRandom(new SplittableRandom(seed).nextLong() + number);
+        int size = (number - 1) % BLOCK < OF_THREE_NODES_IN_A_BLOCK ? 3 : 5;
+        Duration length = random.nextInt(15) == 0 ? LONG : Duration.ofSeconds(random.nextInt(3, 10));
+        boolean killsLeader = random.nextInt(3) == 0;
+        List<NodeFault> kinds = random.ints(random.nextInt(1, 4), 0, NodeFault.values().length)
+                .mapToObj(List.of(NodeFault.values())::get)
+                .toList();
+        // Only the targets are drawn again, so that the constraints make no kind of fault rare.
+        for (int attempt = 0; ; attempt++) {
+            List<Injection> faults = kinds.stream()
+                    .limit(Math.max(1, kinds.size() - attempt / 50))
+                    .map(fault -> new Injection(fault, random.nextBoolean() ? 0 : random.nextInt(1, size)))
+                    .toList();
+            NodeRoundPlan plan = new NodeRoundPlan(size, faults, length, killsLeader);
+            if (plan.isSurvivable()) {
+                return plan;
+            }
+        }
+    }
+
+    /** Reads a script such as {@code 5+PARTITION@0+WIPE@2+8s+KILL_LEADER}. The defaults are three nodes and 5 s. */
+    static NodeRoundPlan parse(String script) {
+        int size = 3;
+        Duration length = Duration.ofSeconds(5);
+        boolean killsLeader = false;
+        List<Injection> faults = new ArrayList<>();
+        for (String word : script.split("\\+")) {
+            if (word.matches("[35]")) {
+                size = Integer.parseInt(word);
+            } else if (word.matches("\\d+s")) {
+                length = Duration.parse("PT" + word);
+            } else if (word.equals(KILL_LEADER)) {
+                killsLeader = true;
+            } else {
+                faults.add(parseFault(word));
+            }
+        }
+        NodeRoundPlan plan = new NodeRoundPlan(size, faults, length, killsLeader);
+        if (faults.stream().anyMatch(fault -> fault.role() >= plan.size()) || !plan.isSurvivable()) {
+            throw new IllegalArgumentException(
+                    script + " names a missing node or an excluded combination; see docs/internals/node-soak.md");
+        }
+        return plan;
+    }
+
+    private static Injection parseFault(String word) {
+        return Stream.of(NodeFault.values())
+                .filter(fault -> word.matches(fault + "@\\d"))
+                .map(fault -> new Injection(fault, Integer.parseInt(word.substring(word.length() - 1))))
+                .findFirst()
+                .orElseThrow(() -> new IllegalArgumentException(
+                        word + " is not FAULT@ROLE; the faults are " + List.of(NodeFault.values())));
+    }
+
+    int minority() {
+        return size / 2;
+    }
+
+    int partnerOf(int role) {
+        return (role + 1) % size;
+    }
+
+    /**
+     * Whether Raft can promise to lose nothing. A rolled-back node votes without knowing what it forgot, so a majority
+     * must stay connected and up to date in such a round.
+     */
+    private boolean isSurvivable() {
+        List<Integer> stopped = roles(Scope.PROCESS, Scope.STORE);
+        boolean rollsBack = faults.stream().anyMatch(injection -> injection.fault() == NodeFault.ROLLBACK);
+        return Set.copyOf(stopped).size() == stopped.size()
+                && roles(Scope.STORE).size() <= minority()
+                && (!rollsBack || disturbedRoles().size() <= minority());
+    }
+
+    private Set<Integer> disturbedRoles() {
+        return Stream.concat(
+                        roles(Scope.NODE_NETWORK, Scope.PAIR_NETWORK, Scope.PROCESS, Scope.STORE).stream(),
+                        roles(Scope.PAIR_NETWORK).stream().map(this::partnerOf))
+                .collect(Collectors.toSet());
+    }
+
+    private List<Integer> roles(Scope... scopes) {
+        return faults.stream()
+                .filter(injection -> List.of(scopes).contains(injection.fault().scope()))
+                .map(Injection::role)
+                .toList();
+    }
+
+    /** Untouched nodes come first, so that the failover depends on the nodes that had faults. */
+    List<Integer> rolesInKillingOrder() {
+        Set<Integer> disturbed = disturbedRoles();
+        List<Integer> targets = roles(Scope.values());
+        return IntStream.range(0, size)
+                .boxed()
+                .sorted(Comparator.<Integer, Boolean>comparing(targets::contains)
+                        .thenComparing(disturbed::contains)
+                        .thenComparing(Comparator.reverseOrder()))
+                .toList();
+    }
+
+    @Override
+    public String toString() {
+        return size + faults.stream().map(fault -> "+" + fault).collect(Collectors.joining()) + "+" + length.toSeconds()
+                + "s" + (killsLeader ? "+" + KILL_LEADER : "");
+    }
+}

@@ -1,0 +1,55 @@
+package io.quorate.cluster;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
+
+import io.quorate.TestSeed;
+import io.quorate.cluster.NodeRoundPlan.Injection;
+import java.util.List;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+class NodeRoundPlanTest {
+
+    private static List<NodeRoundPlan> draw(long seed) {
+        return IntStream.rangeClosed(1, 2_000)
+                .mapToObj(number -> NodeRoundPlan.draw(seed, number))
+                .toList();
+    }
+
+    @Test
+    void aRoundIsReplayedFromItsSeedOrItsScript() {
+        List<NodeRoundPlan> plans = draw(TestSeed.get());
+        assertThat(draw(TestSeed.get())).isEqualTo(plans).isNotEqualTo(draw(TestSeed.get() + 1));
+        assertThat(plans).allMatch(plan -> NodeRoundPlan.parse(plan.toString()).equals(plan));
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {3, 5})
+    void everyFaultHitsLeadersAndFollowers(int size) {
+        List<Injection> drawn = draw(TestSeed.get()).stream()
+                .filter(plan -> plan.size() == size)
+                .flatMap(plan -> plan.faults().stream())
+                .toList();
+        for (NodeFault fault : NodeFault.values()) {
+            assertThat(drawn).contains(new Injection(fault, 0)).anyMatch(one -> one.fault() == fault && one.role() > 0);
+        }
+    }
+
+    @Test
+    void nodesWithFaultsAreKilledLast() {
+        assertThat(NodeRoundPlan.parse("3+CLOCK_BACK@0+MOVE@2").rolesInKillingOrder())
+                .startsWith(1);
+        assertThat(NodeRoundPlan.parse("5+BROKEN_LINK@3+WIPE@1").rolesInKillingOrder())
+                .startsWith(2, 0, 4);
+    }
+
+    @ParameterizedTest
+    @ValueSource(
+            strings = {"3+WIPE@0+WIPE@1", "3+ROLLBACK@1+PARTITION@0", "5+WIPE@1+HUNG_DISK@1", "3+PAUSE@3", "3+PAUSE"})
+    void impossibleScriptsAreRefused(String script) {
+        assertThatIllegalArgumentException().isThrownBy(() -> NodeRoundPlan.parse(script));
+    }
+}

@@ -1,0 +1,126 @@
+package io.quorate.cluster;
+
+import io.quorate.sandbox.Sandbox;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.function.Consumer;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+
+/**
+ * Random faults of the nodes, each followed by a failover that needs those nodes. {@link NodeRoundPlan} draws a round, and
+ * {@link NodeSoakRound} plays and checks it.
+ */
+public final class NodeSoak {
+
+    private NodeSoak() {}
+
+    /**
+     * What to play.
+     *
+     * @param first the number of the first round, from 1
+     * @param limit for becoming healthy after the faults, and for the failover
+     * @param keepsGoing whether new nodes and servers continue after a failed round
+     * @param scripts rounds to play in turn instead of drawn ones
+     */
+    public record Programme(long seed, int first, int count, Duration limit, boolean keepsGoing, List<String> scripts) {
+
+        List<NodeRoundPlan> plans() {
+            return IntStream.range(0, count)
+                    .mapToObj(i -> scripts.isEmpty()
+                            ? NodeRoundPlan.draw(seed, first + i)
+                            : NodeRoundPlan.parse(scripts.get(i % scripts.size())))
+                    .toList();
+        }
+    }
+
+    /**
+     * A round that passed.
+     *
+     * @param healing from the end of the faults, or the restart of an exited node, until every node was healthy
+     * @param failover from the kill of the primary until a replica acknowledged a row
+     * @param exits the reasons of the nodes that exited
+     */
+    public record Round(
+            int number, String script, Duration healing, Duration failover, Duration length, List<String> exits) {}
+
+    /**
+     * Plays all rounds.
+     *
+     * @param failed receives the report of each failed round if the soak keeps going
+     * @throws AssertionError unless every round passed
+     */
+    public static void play(Sandbox sandbox, Programme programme, Consumer<Round> passed, Consumer<String> failed) {
+        List<NodeRoundPlan> plans = programme.plans();
+        NodeSoakCluster.unavailable().ifPresent(reason -> {
+            throw new AssertionError("The node soak cannot run: " + reason);
+        });
+        List<Integer> failures = new ArrayList<>();
+        int next = 0;
+        while (next < plans.size()) {
+            int size = plans.get(next).size();
+            try (NodeSoakCluster cluster = new NodeSoakCluster(sandbox, size)) {
+                boolean isUsable = true;
+                for (; isUsable && next < plans.size() && plans.get(next).size() == size; next++) {
+                    int number = programme.first() + next;
+                    NodeSoakRound round = new NodeSoakRound(cluster, plans.get(next), programme.limit());
+                    try {
+                        passed.accept(round.play(number));
+                    } catch (AssertionError | RuntimeException e) {
+                        String report = "FAILED round %d of seed %d, %s: %s%n%s%n%s%n%s"
+                                .formatted(
+                                        number,
+                                        programme.seed(),
+                                        plans.get(next),
+                                        e,
+                                        String.join("\n", round.timeline()),
+                                        cluster.group().ends(),
+                                        saveEvidence(cluster, programme.seed(), number));
+                        if (!programme.keepsGoing()) {
+                            throw new AssertionError(report, e);
+                        }
+                        failed.accept(report);
+                        failures.add(number);
+                        isUsable = false;
+                    }
+                }
+            }
+        }
+        if (!failures.isEmpty()) {
+            throw new AssertionError("Failed rounds of seed " + programme.seed() + ": " + failures);
+        }
+    }
+
+    /** Saves whole logs and each node's status, and says where. */
+    private static String saveEvidence(NodeSoakCluster cluster, long seed, int number) {
+        Path folder = Path.of(System.getProperty("quorate.home", "."), "target", "node-soak", seed + "-" + number);
+        List<String> routes = List.of(
+                "node",
+                "raft",
+                "nodes",
+                "clusters/" + cluster.servers().replicas().get(0).key() + "/why");
+        try {
+            Files.createDirectories(folder);
+            for (ClusterNode node : cluster.group().nodes()) {
+                Files.writeString(folder.resolve("node" + node.number() + ".log"), node.said());
+                Files.writeString(
+                        folder.resolve("node" + node.number() + ".status"),
+                        routes.stream()
+                                .map(route -> route + ": " + node.get("/api/v2/" + route) + "\n")
+                                .collect(Collectors.joining()));
+            }
+            Files.writeString(
+                    folder.resolve("servers.log"),
+                    cluster.servers().all().stream()
+                            .map(server -> "--- " + server + "\n" + server.logTail() + "\n")
+                            .collect(Collectors.joining()));
+            return "Logs and status answers are in " + folder;
+        } catch (IOException e) {
+            return "Logs cannot be saved in " + folder + ": " + e.getMessage();
+        }
+    }
+}

@@ -1,0 +1,301 @@
+package io.quorate.cluster;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import io.quorate.cluster.NodeRoundPlan.Injection;
+import io.quorate.sandbox.SandboxServer;
+import io.quorate.story.NodeSoakServers;
+import java.time.Duration;
+import java.time.LocalTime;
+import java.time.ZoneId;
+import java.time.temporal.ChronoUnit;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.locks.LockSupport;
+import java.util.function.BooleanSupplier;
+import java.util.function.Supplier;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+import java.util.stream.StreamSupport;
+
+/** Plays and checks one round of the node soak, and leaves the nodes and servers ready for the next one. */
+final class NodeSoakRound {
+
+    /** For steps whose duration the soak does not judge. */
+    private static final Duration PATIENCE = Duration.ofMinutes(2);
+
+    private static final Duration POLL = Duration.ofMillis(200);
+    private static final Duration BETWEEN_RESETS = Duration.ofMillis(600);
+    private static final Duration BETWEEN_LEADER_CHECKS = Duration.ofMillis(50);
+    private static final int WRITES_ROLLED_BACK = 10;
+
+    private final NodeSoakCluster cluster;
+    private final NodeGroup group;
+    private final NodeSoakServers servers;
+    private final NodeRoundPlan plan;
+    private final Duration limit;
+    private final List<String> timeline = new ArrayList<>();
+    private final List<String> exits = new ArrayList<>();
+
+    /** @param limit for becoming healthy, and for the failover */
+    NodeSoakRound(NodeSoakCluster cluster, NodeRoundPlan plan, Duration limit) {
+        this.cluster = cluster;
+        this.group = cluster.group();
+        this.servers = cluster.servers();
+        this.plan = plan;
+        this.limit = limit;
+    }
+
+    NodeSoak.Round play(int number) {
+        long start = System.nanoTime();
+        try (LeaderWatch leaders = new LeaderWatch(group, BETWEEN_LEADER_CHECKS)) {
+            awaitReady();
+            long lastRecovery = recoveriesAfter(0).stream()
+                    .mapToLong(recovery -> recovery.path("id").asLong())
+                    .max()
+                    .orElse(0);
+            int leader = group.leader().number();
+            List<ClusterNode> roles = IntStream.range(0, plan.size())
+                    .mapToObj(role -> group.node((leader + role) % plan.size()))
+                    .toList();
+            applyFaults(roles);
+            Duration healing = awaitHealthy(limit);
+            assertNoHarm(lastRecovery);
+            SandboxServer failed = servers.primary();
+            Duration failover = killAndAwaitFailover(roles, lastRecovery);
+            repair(failed);
+            leaders.assertNeverTwo();
+            return new NodeSoak.Round(number, plan.toString(), healing, failover, since(start), exits);
+        }
+    }
+
+    List<String> timeline() {
+        return List.copyOf(timeline);
+    }
+
+    private void awaitReady() {
+        awaitHealthy(PATIENCE);
+        String path = "clusters/" + servers.primary().key() + "/readiness";
+        awaitNoComplaint("the leader is ready for a failover", PATIENCE, () -> {
+            JsonNode summary = askLeader(path).path("summary");
+            return summary.path("state").asText().equals("ready") ? Optional.empty() : Optional.of(summary.toString());
+        });
+    }
+
+    private void applyFaults(List<ClusterNode> roles) {
+        for (Injection injection : plan.faults()) {
+            if (injection.fault() == NodeFault.ROLLBACK) {
+                takeSnapshot(roles.get(injection.role()));
+            }
+        }
+        Duration stagger =
+                plan.length().dividedBy(2L * Math.max(1, plan.faults().size() - 1));
+        long resets = 0;
+        for (int i = 0; i < plan.faults().size(); i++) {
+            Injection injection = plan.faults().get(i);
+            resets += i == 0 ? 0 : continueFaults(stagger);
+            NodeFault.Target target = new NodeFault.Target(
+                    roles.get(injection.role()).number(),
+                    roles.get(plan.partnerOf(injection.role())).number());
+            note(injection + " on node " + target.node());
+            injection.fault().begin(cluster, target);
+        }
+        resets += continueFaults(plan.length().dividedBy(plan.faults().size() > 1 ? 2 : 1));
+        cluster.endFaults();
+        note("the faults ended" + (resets == 0 ? "" : ", after " + resets + " resets"));
+    }
+
+    private void takeSnapshot(ClusterNode node) {
+        note("snapshot of " + node);
+        cluster.takeSnapshot(node.number());
+        int wanted = cluster.keys().count() + WRITES_ROLLED_BACK;
+        await("writes follow the snapshot", PATIENCE, () -> cluster.keys().count() >= wanted);
+    }
+
+    /** Returns the number of connections that were reset. */
+    private long continueFaults(Duration length) {
+        long resets = 0;
+        long end = System.nanoTime() + length.toNanos();
+        for (long left = length.toNanos(); left > 0; left = end - System.nanoTime()) {
+            resets += cluster.resetConnections();
+            LockSupport.parkNanos(Math.min(left, BETWEEN_RESETS.toNanos()));
+        }
+        return resets;
+    }
+
+    /**
+     * Waits until every node is healthy and has acknowledged a write. A node that exited with a reason is restarted once,
+     * and the limit then begins again. Returns the time since the call or the last restart.
+     */
+    private Duration awaitHealthy(Duration within) {
+        Set<ClusterNode> restarted = new HashSet<>();
+        long start = System.nanoTime();
+        while (true) {
+            for (ClusterNode node : group.nodes()) {
+                if (!node.isRunning()) {
+                    String exit = "node " + node.number() + " exited: " + cluster.exitReason(node);
+                    note(exit);
+                    exits.add(exit);
+                    assertThat(restarted.add(node))
+                            .as("first exit of %s since the faults ended", node)
+                            .isTrue();
+                    cluster.start(node);
+                    start = System.nanoTime();
+                }
+            }
+            Optional<String> complaint = firstComplaint(start);
+            if (since(start).compareTo(within) > 0) {
+                throw new AssertionError("not every node was healthy within " + within.toSeconds() + " s"
+                        + complaint.map(text -> ": " + text).orElse(""));
+            }
+            if (complaint.isEmpty()) {
+                note("every node is healthy");
+                return since(start);
+            }
+            LockSupport.parkNanos(POLL.toNanos());
+        }
+    }
+
+    private Optional<String> firstComplaint(long start) {
+        return group.nodes().stream()
+                .filter(node -> !cluster.keys().isServedBy(node, start))
+                .map(node -> node + " acknowledges no write")
+                .findFirst()
+                .or(() -> group.nodes().stream()
+                        .flatMap(node -> NodeHealth.complaint(node, plan.size()).map(why -> node + " " + why).stream())
+                        .findFirst());
+    }
+
+    private void assertNoHarm(long lastRecovery) {
+        long now = System.nanoTime();
+        assertNoKeyLost();
+        assertThat(recoveriesAfter(lastRecovery))
+                .as("recoveries of healthy servers")
+                .isEmpty();
+        servers.assertOnePrimary();
+        await("the primary still commits", limit, () -> servers.isPrimaryServing(now));
+        for (ClusterNode node : group.nodes()) {
+            Duration offset = cluster.clockOffset(node.number());
+            if (!offset.isZero()) {
+                await(
+                        "the clock of " + node + " is off by " + offset,
+                        limit,
+                        () -> NodeHealth.clockOffset(node)
+                                .filter(seen -> seen.minus(offset).toMinutes() == 0)
+                                .isPresent());
+            }
+        }
+    }
+
+    private void assertNoKeyLost() {
+        for (ClusterNode node : group.nodes()) {
+            await(node + " answers a linearizable read", limit, () -> {
+                Optional<List<String>> missing = cluster.keys().missingOn(node);
+                missing.ifPresent(keys -> assertThat(keys)
+                        .as("acknowledged keys that %s lacks", node)
+                        .isEmpty());
+                return missing.isPresent();
+            });
+        }
+    }
+
+    private Duration killAndAwaitFailover(List<ClusterNode> roles, long lastRecovery) {
+        List<ClusterNode> victims = Stream.concat(
+                        plan.killsLeader() ? Stream.of(group.leader()) : Stream.empty(),
+                        plan.rolesInKillingOrder().stream().map(roles::get))
+                .distinct()
+                .limit(plan.minority())
+                .toList();
+        SandboxServer failed = servers.primary();
+        note("killing " + victims + " and the primary " + failed.key());
+        victims.forEach(ClusterNode::kill);
+        long start = System.nanoTime();
+        failed.kill();
+        await("a replica accepts writes", limit, servers::adoptSuccessor);
+        Duration failover = since(start);
+        String successor = servers.primary().key().toString();
+        note(successor + " accepts writes");
+        await(
+                "a successful recovery is on record",
+                limit,
+                () -> recoveriesAfter(lastRecovery).stream()
+                        .anyMatch(recovery -> recovery.path("isSuccessful").asBoolean()
+                                && recovery.path("failed")
+                                        .asText()
+                                        .equals(failed.key().toString())
+                                && recovery.path("successor").asText().equals(successor)));
+        await("the other replica follows " + successor, limit, servers::doRunningReplicasFollow);
+        servers.assertNoRowLost();
+        note("restarting the killed nodes and server");
+        victims.forEach(cluster::start);
+        return failover;
+    }
+
+    private void repair(SandboxServer failed) {
+        failed.start();
+        awaitHealthy(limit);
+        assertNoKeyLost();
+        cluster.resetClocks();
+        servers.rebuild(failed);
+        note("rebuilt " + failed.key());
+        command("ack-all-recoveries?comment=repaired");
+        command("end-downtime/" + path(failed));
+        servers.all().forEach(server -> command("refresh/" + path(server)));
+        servers.assertOnePrimary();
+    }
+
+    private static String path(SandboxServer server) {
+        return server.key().host() + "/" + server.port();
+    }
+
+    private void command(String path) {
+        awaitNoComplaint("the leader accepts " + path, PATIENCE, () -> {
+            Optional<PlainHttp.Answer> answer = group.leader().get("/api/" + path);
+            return answer.filter(PlainHttp.Answer::isOk).isPresent()
+                    ? Optional.empty()
+                    : Optional.of(answer.map(String::valueOf).orElse("no answer"));
+        });
+    }
+
+    private List<JsonNode> recoveriesAfter(long id) {
+        return StreamSupport.stream(askLeader("fleet").path("recoveries").spliterator(), false)
+                .filter(recovery -> recovery.path("id").asLong() > id)
+                .toList();
+    }
+
+    private JsonNode askLeader(String path) {
+        List<JsonNode> answers = new ArrayList<>();
+        await("the leader answers " + path, PATIENCE, () -> {
+            group.leaderNow().flatMap(leader -> NodeHealth.read(leader, path)).ifPresent(answers::add);
+            return !answers.isEmpty();
+        });
+        return answers.get(0);
+    }
+
+    private static void await(String what, Duration within, BooleanSupplier condition) {
+        awaitNoComplaint(what, within, () -> condition.getAsBoolean() ? Optional.empty() : Optional.of("no"));
+    }
+
+    private static void awaitNoComplaint(String what, Duration within, Supplier<Optional<String>> check) {
+        long start = System.nanoTime();
+        for (Optional<String> complaint = check.get(); complaint.isPresent(); complaint = check.get()) {
+            if (since(start).compareTo(within) > 0) {
+                throw new AssertionError("timed out after %d s waiting until %s; last result: %s"
+                        .formatted(within.toSeconds(), what, complaint.get()));
+            }
+            LockSupport.parkNanos(POLL.toNanos());
+        }
+    }
+
+    private static Duration since(long moment) {
+        return Duration.ofNanos(System.nanoTime() - moment);
+    }
+
+    private void note(String event) {
+        timeline.add(LocalTime.now(ZoneId.systemDefault()).truncatedTo(ChronoUnit.MILLIS) + " " + event);
+    }
+}
