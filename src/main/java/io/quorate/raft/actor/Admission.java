@@ -11,6 +11,7 @@ import io.quorate.raft.core.membership.Member;
 import io.quorate.raft.core.membership.MembershipChange;
 import io.quorate.raft.core.membership.NodeId;
 import io.quorate.raft.core.membership.Suffrage;
+import io.quorate.raft.core.message.LogReport;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -52,7 +53,7 @@ final class Admission {
     }
 
     private final RaftNodeSettings settings;
-    private final Incarnation incarnation;
+    private Incarnation incarnation;
     private final List<String> ownNodes;
     private final Map<NodeId, Visitor> visitors = new HashMap<>();
 
@@ -71,8 +72,12 @@ final class Admission {
     }
 
     /** What this node says of itself. */
-    Payload.Hello hello(boolean wantsAnswer, boolean member) {
-        return new Payload.Hello(wantsAnswer, member, ownNodes, settings.labels());
+    Payload.Hello hello(boolean wantsAnswer, boolean member, LogReport log) {
+        return new Payload.Hello(wantsAnswer, member, ownNodes, settings.labels(), Optional.of(log));
+    }
+
+    void renew(Incarnation fresh) {
+        incarnation = fresh;
     }
 
     void onHello(WireMessage.Header header, Payload.Hello hello, long now) {

@@ -9,6 +9,7 @@ import io.quorate.raft.core.membership.Configuration;
 import io.quorate.raft.core.membership.GroupId;
 import io.quorate.raft.core.membership.MembershipChange;
 import io.quorate.raft.core.membership.NodeId;
+import io.quorate.raft.core.message.LogReport;
 import io.quorate.raft.core.message.Message;
 import io.quorate.raft.core.message.VoteRequest;
 import io.quorate.raft.core.message.VoteResponse;
@@ -139,11 +140,12 @@ final class Chores {
         return state.configurationIndex() == 0 && state.log().lastIndex() == 0;
     }
 
-    /** Whether the configuration in force names this life of this node. */
+    /** Whether this node has caught up, and the configuration in force names its incarnation. */
     private boolean isAdmitted() {
         RaftState state = outputs.state();
         return state.configurationIndex() > 0
                 && state.leader().isPresent()
+                && !state.isRejoining()
                 && state.configuration()
                         .flatMap(c -> c.member(outputs.settings().node()))
                         .filter(member -> outputs.admission().isSelf(member))
@@ -165,15 +167,38 @@ final class Chores {
     }
 
     private void sayHello(long now) {
-        Payload hello = outputs.admission().hello(true, !isEmpty());
+        Payload hello = hello(true);
         outputs.mailroom().addresses().forEach(address -> outputs.mailroom().sendTo(address, hello, now));
+    }
+
+    private Payload hello(boolean wantsAnswer) {
+        return outputs.admission()
+                .hello(wantsAnswer, !isEmpty(), outputs.state().report());
+    }
+
+    /** Positions in the log of another Raft cluster mean nothing here. */
+    private void onReport(WireMessage.Header header, Payload.Hello hello, long now) {
+        boolean isSameGroup = header.group().isPresent()
+                && header.group().equals(outputs.mailroom().group());
+        LogReport report = hello.log().filter(log -> isSameGroup).orElse(LogReport.NONE);
+        if (outputs.state().isRolledBack(report)) {
+            outputs.renewIncarnation();
+            helloAt = now;
+            LOG.warn(
+                    "Leader {} reports that this node has lost entries that it acknowledged: its store was restored from an"
+                            + " older copy, or its disk lost writes. The node takes a new storage identity. Its votes count"
+                            + " again once the Raft cluster has admitted it",
+                    header.from());
+        }
+        outputs.step(new Input.Reported(header.from(), report));
     }
 
     void onHello(WireMessage.Header header, Payload.Hello hello) {
         long now = System.nanoTime();
         outputs.admission().onHello(header, hello, now);
+        onReport(header, hello, now);
         if (hello.wantsAnswer()) {
-            outputs.mailroom().sendTo(header.address(), outputs.admission().hello(false, !isEmpty()), now);
+            outputs.mailroom().sendTo(header.address(), hello(false), now);
         }
         RaftState state = outputs.state();
         boolean isCommitted = state.configurationIndex() > 0 && state.configurationIndex() <= state.commitIndex();

@@ -13,6 +13,7 @@ import io.quorate.raft.core.RaftState;
 import io.quorate.raft.core.Role;
 import io.quorate.raft.core.Transition;
 import io.quorate.raft.core.log.SnapshotMeta;
+import io.quorate.raft.core.membership.Incarnation;
 import io.quorate.raft.core.membership.MembershipChange;
 import io.quorate.raft.core.membership.NodeId;
 import io.quorate.raft.core.message.SnapshotAck;
@@ -20,6 +21,7 @@ import io.quorate.raft.core.message.SnapshotChunk;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.LongConsumer;
 import org.slf4j.Logger;
@@ -46,7 +48,7 @@ final class Outputs {
             LongConsumer loadSnapshot) {}
 
     private final RaftNodeSettings settings;
-    private final RaftCore core;
+    private RaftCore core;
     private final Board<?> board;
     private final Crew crew;
     private final PeerRouter mailroom;
@@ -144,6 +146,19 @@ final class Outputs {
 
     void changesAgain() {
         changes.again().forEach(this::step);
+    }
+
+    /**
+     * Continues under a new incarnation, which the leader admits like that of a wiped node. The change need not wait for the
+     * disk: the writer stores it before any later entry, and until then the node merely counts for less.
+     */
+    void renewIncarnation() {
+        Incarnation fresh = new Incarnation(UUID.randomUUID());
+        crew.writer().tell(new LogWriter.Renew(fresh));
+        core = new RaftCore(settings.raft(), settings.node(), fresh);
+        mailroom.renew(fresh);
+        admission.renew(fresh);
+        step(new Input.Renewed());
     }
 
     /** One step of the core, and all that follows from it. */

@@ -43,7 +43,7 @@ final class PeerRouter {
     private record Heard(String address, Incarnation incarnation) {}
 
     private final RaftNodeSettings settings;
-    private final Incarnation incarnation;
+    private Incarnation incarnation;
     private final RaftTransport transport;
     private final long connection;
 
@@ -80,6 +80,10 @@ final class PeerRouter {
                 || state.log().lastIndex() > BEGINNING;
         configuration = state.configurationIndex() > 0 ? state.configuration() : Optional.empty();
         group = configuration.map(members -> filledBy.orElse(members.group()));
+    }
+
+    void renew(Incarnation fresh) {
+        incarnation = fresh;
     }
 
     Optional<GroupId> group() {

@@ -21,6 +21,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 
 /**
@@ -49,6 +50,9 @@ final class Replica extends AbstractBehavior<Replica.Command> {
 
     /** Do not lead for that long. */
     record Abstain(Duration time) implements Command {}
+
+    /** Prefer other members as the next leader; replaces the previous set. */
+    record Avoid(Set<NodeId> nodes) implements Command {}
 
     record Inbound(WireMessage message) implements Command {}
 
@@ -89,6 +93,7 @@ final class Replica extends AbstractBehavior<Replica.Command> {
         this.forwarding = new Forwarding(outputs);
         this.chores = new Chores(
                 outputs, forwarding, new ClusterFormation(context.getSystem(), outputs.settings()), deadlines);
+        outputs.step(new Input.Rejoining());
     }
 
     static Behavior<Command> create(
@@ -115,6 +120,7 @@ final class Replica extends AbstractBehavior<Replica.Command> {
                 .onMessage(Vault.class, vault -> onVault(vault.answer()))
                 .onMessage(Loaded.class, loaded -> onLoaded(loaded.answer()))
                 .onMessage(Abstain.class, this::onAbstain)
+                .onMessage(Avoid.class, this::onAvoid)
                 .onMessage(ChildGone.class, gone -> fail("The " + gone.name() + " has stopped"))
                 .onSignal(PostStop.class, stop -> onStop())
                 .build();
@@ -177,6 +183,11 @@ final class Replica extends AbstractBehavior<Replica.Command> {
 
     private Behavior<Command> onAbstain(Abstain abstain) {
         outputs.step(new Input.Abstain(abstain.time().toNanos()));
+        return next();
+    }
+
+    private Behavior<Command> onAvoid(Avoid avoid) {
+        outputs.step(new Input.Avoid(avoid.nodes()));
         return next();
     }
 
@@ -272,8 +283,9 @@ final class Replica extends AbstractBehavior<Replica.Command> {
     }
 
     private Behavior<Command> fail(String reason) {
-        getContext().getLog().error("This node leaves the Raft cluster until it is restarted: {}", reason);
+        // Logging may block on the disk that has failed.
         outputs.end(reason);
+        getContext().getLog().error("This node leaves the Raft cluster until it is restarted: {}", reason);
         return Behaviors.stopped();
     }
 

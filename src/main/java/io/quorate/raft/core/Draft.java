@@ -2,6 +2,7 @@ package io.quorate.raft.core;
 
 import io.quorate.raft.core.log.DurableState;
 import io.quorate.raft.core.log.Log;
+import io.quorate.raft.core.log.LogPosition;
 import io.quorate.raft.core.membership.Configuration;
 import io.quorate.raft.core.membership.NodeId;
 import java.util.NavigableMap;
@@ -49,6 +50,15 @@ final class Draft {
     Heard heard = Heard.NOTHING;
     /** This node does not stand for election before this moment. */
     OptionalLong abstainUntil = OptionalLong.empty();
+
+    /** Present from the start until this node has caught up with a leader, or leads. */
+    Optional<Rejoin> rejoin = Optional.empty();
+
+    /** The latest entry that another node has reported as committed. */
+    LogPosition committedElsewhere = LogPosition.START;
+
+    /** Members that should not take over leadership. */
+    Set<NodeId> avoided = Set.of();
 
     /** Granted to this (pre-)candidate by others. */
     final Set<NodeId> votes;
@@ -100,6 +110,9 @@ final class Draft {
         copy.leaderHeardAt = leaderHeardAt;
         copy.heard = heard;
         copy.abstainUntil = abstainUntil;
+        copy.rejoin = rejoin;
+        copy.committedElsewhere = committedElsewhere;
+        copy.avoided = avoided;
         copy.campaignRound = campaignRound;
         copy.leading = leading.map(Leading::copy);
         copy.transfer = transfer;

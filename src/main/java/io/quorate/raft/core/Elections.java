@@ -1,5 +1,6 @@
 package io.quorate.raft.core;
 
+import io.quorate.raft.core.log.LogPosition;
 import io.quorate.raft.core.log.Write;
 import io.quorate.raft.core.membership.Configuration;
 import io.quorate.raft.core.membership.Incarnation;
@@ -85,6 +86,9 @@ final class Elections {
      * committed stands, too, without counting itself: it may be the only one that can win (thesis §4.2.2).
      */
     private static boolean mayStand(Step step) {
+        if (!Rollbacks.permits(step, LogPosition.endOf(step.state.log()))) {
+            return false;
+        }
         OptionalLong abstainUntil = step.state.abstainUntil;
         boolean abstains = abstainUntil.isPresent() && step.now - abstainUntil.getAsLong() < 0;
         return !abstains && (step.isVoter() || step.isVoterIn(step.state.configurationToFallBackOn()));

@@ -33,12 +33,14 @@ final class Following {
             if (known.prevIndex() <= state.commitIndex) {
                 throw Invariants.broken(state, from + " has another entry at " + known.prevIndex());
             }
+            Rollbacks.onAppend(step, request);
             reject(step, from, known);
             return;
         }
         append(step, known);
         long verified = known.prevIndex() + known.entries().size();
         Commitment.learn(step, Math.min(request.commit(), verified));
+        Rollbacks.onAppend(step, request);
         accept(step, from, request, verified);
     }
 

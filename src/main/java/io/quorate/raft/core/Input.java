@@ -7,9 +7,11 @@ import io.quorate.raft.core.membership.Configuration;
 import io.quorate.raft.core.membership.Incarnation;
 import io.quorate.raft.core.membership.MembershipChange;
 import io.quorate.raft.core.membership.NodeId;
+import io.quorate.raft.core.message.LogReport;
 import io.quorate.raft.core.message.Message;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 
 /** What can happen to a replica. Time is not part of it: {@code step} is given the monotonic time with each. */
 public sealed interface Input {
@@ -85,4 +87,20 @@ public sealed interface Input {
 
     /** This node must not lead for a while (its backend fails, an operator yields): it hands over and does not stand. */
     record Abstain(long forNanos) implements Input {}
+
+    /** These members fail their checks: they take over only on request or if no other can. Replaces the previous set. */
+    record Avoid(Set<NodeId> nodes) implements Input {
+        public Avoid {
+            nodes = Set.copyOf(nodes);
+        }
+    }
+
+    /** The node has started, and the shell is asking the other nodes for their {@link LogReport}s. */
+    record Rejoining() implements Input {}
+
+    /** A node's greeting has arrived. */
+    record Reported(NodeId from, LogReport report) implements Input {}
+
+    /** The first input under the new incarnation that replaces one which a leader reported as rolled back. */
+    record Renewed() implements Input {}
 }

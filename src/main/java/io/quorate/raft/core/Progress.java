@@ -25,6 +25,12 @@ final class Progress {
     Mode mode = Mode.PROBE;
     /** Its log is known to agree, durably, up to here. */
     long match;
+    /** The round under way when {@link #match} last rose. Messages of later rounds were sent after that acknowledgement. */
+    long matchRound;
+
+    /** The incarnation that lost entries which it had acknowledged. Its responses are ignored. */
+    Optional<Incarnation> rolledBack = Optional.empty();
+
     /** The next entry to send it. */
     long next;
     /** While probing: a probe is on its way. */
@@ -59,6 +65,8 @@ final class Progress {
         Progress copy = new Progress(new ArrayDeque<>(inFlight), next, catchUp);
         copy.mode = mode;
         copy.match = match;
+        copy.matchRound = matchRound;
+        copy.rolledBack = rolledBack;
         copy.probing = probing;
         copy.incarnation = incarnation;
         copy.heardAt = heardAt;
@@ -80,6 +88,18 @@ final class Progress {
         }
         incarnation = Optional.of(life);
         heardAt = OptionalLong.of(now);
+    }
+
+    /** The peer has lost acknowledged entries: it counts for nothing until it speaks under a new incarnation. */
+    void disown(long lastIndex, long now) {
+        rolledBack = incarnation;
+        incarnation = Optional.empty();
+        heardAt = OptionalLong.empty();
+        match = 0;
+        ackedRound = 0;
+        toldCommit = 0;
+        probe(lastIndex + 1);
+        catchUp = CatchUp.begin(lastIndex, now);
     }
 
     /** Whether what is known here counts for that member: the node was heard in the life that the configuration names. */

@@ -58,7 +58,7 @@ public final class RaftCore {
         } else {
             step.drawElectionDeadline();
         }
-        return new RaftState(state, times, self);
+        return new RaftState(state, times, self, incarnation);
     }
 
     /**
@@ -116,6 +116,20 @@ public final class RaftCore {
             Replication.onUnreachable(step, unreachable.node());
         } else if (input instanceof Input.Abstain abstain) {
             Transfers.onAbstain(step, abstain.forNanos());
+        } else {
+            acceptNotice(step, input);
+        }
+    }
+
+    private static void acceptNotice(Step step, Input input) {
+        if (input instanceof Input.Reported reported) {
+            Rollbacks.onReport(step, reported.from(), reported.report());
+        } else if (input instanceof Input.Rejoining) {
+            Rollbacks.onRejoin(step);
+        } else if (input instanceof Input.Renewed) {
+            Rollbacks.onRenewed(step);
+        } else if (input instanceof Input.Avoid avoid) {
+            step.state.avoided = avoid.nodes();
         }
     }
 
@@ -184,7 +198,7 @@ public final class RaftCore {
         }
         Invariants.check(before, state);
         Output output = step.out.build(state.token, applyTo, leadershipChange(step, before));
-        return new Transition(new RaftState(state, times, self), output);
+        return new Transition(new RaftState(state, times, self, incarnation), output);
     }
 
     private static Optional<Output.Leadership> leadershipChange(Step step, Draft before) {

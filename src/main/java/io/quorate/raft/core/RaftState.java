@@ -2,10 +2,13 @@ package io.quorate.raft.core;
 
 import io.quorate.raft.core.log.DurableState;
 import io.quorate.raft.core.log.Log;
+import io.quorate.raft.core.log.LogPosition;
 import io.quorate.raft.core.log.SnapshotMeta;
 import io.quorate.raft.core.membership.Configuration;
+import io.quorate.raft.core.membership.Incarnation;
 import io.quorate.raft.core.membership.Member;
 import io.quorate.raft.core.membership.NodeId;
+import io.quorate.raft.core.message.LogReport;
 import java.util.Collections;
 import java.util.Locale;
 import java.util.Optional;
@@ -19,11 +22,13 @@ public final class RaftState {
     private final Draft draft;
     private final Times times;
     private final NodeId self;
+    private final Incarnation incarnation;
 
-    RaftState(Draft draft, Times times, NodeId self) {
+    RaftState(Draft draft, Times times, NodeId self, Incarnation incarnation) {
         this.draft = draft;
         this.times = times;
         this.self = self;
+        this.incarnation = incarnation;
     }
 
     /** For a step to work on. */
@@ -146,6 +151,51 @@ public final class RaftState {
     /** The round of heartbeats under way, for snapshot chunks; the last one heard on a follower. */
     public long round() {
         return draft.leading.map(leading -> leading.rounds.current()).orElse(draft.heard.roundIn(draft.term()));
+    }
+
+    public Incarnation incarnation() {
+        return incarnation;
+    }
+
+    /** What this node tells the others about its log. */
+    public LogReport report() {
+        return Rollbacks.report(draft);
+    }
+
+    /** Whether the report requires this node to take a new incarnation. A node that was elected meanwhile keeps its own. */
+    public boolean isRolledBack(LogReport report) {
+        return draft.role != Role.LEADER && report.rolledBack().contains(incarnation);
+    }
+
+    /** Whether this node has neither caught up with a leader nor led since it started. */
+    public boolean isRejoining() {
+        return draft.rejoin.isPresent();
+    }
+
+    /** Why the cluster cannot rely on this node yet; empty for a leader, and for a voter that has caught up. */
+    public Optional<String> whyNotReady() {
+        if (draft.role == Role.LEADER) {
+            return Optional.empty();
+        }
+        Optional<Member> member = draft.configuration().flatMap(configuration -> configuration.member(self));
+        if (member.flatMap(Member::incarnation)
+                .filter(known -> !known.equals(incarnation))
+                .isPresent()) {
+            return Optional.of(
+                    "this node's store was wiped, copied or restored from an older copy, and its vote does not"
+                            + " count yet. The leader readmits it once a majority of the other voters is reachable");
+        }
+        if (draft.leader.isEmpty() && LogPosition.endOf(log()).isBefore(draft.committedElsewhere)) {
+            return Optional.of("this node lacks committed entries up to " + draft.committedElsewhere.index()
+                    + " and votes only for a node that has them. Start or reconnect such a node");
+        }
+        if (isRejoining()) {
+            return Optional.of("this node has not caught up with a leader since it started; its log ends at entry "
+                    + log().lastIndex());
+        }
+        return member.filter(own -> own.isVoter() && own.is(self, incarnation)).isPresent()
+                ? Optional.empty()
+                : Optional.of("this node is not a voter yet. The leader promotes it once it has caught up");
     }
 
     @Override

@@ -64,6 +64,8 @@ final class Replication {
         }
         if (response.accepted()) {
             accepted(step, from, progress, response.index());
+        } else if (response.index() < progress.match && response.round() > progress.matchRound) {
+            rolledBack(step, from, progress);
         } else {
             rejected(step, progress, response);
         }
@@ -83,6 +85,9 @@ final class Replication {
 
     /** Whether to listen: not to another life of the node while the one that counts is there. */
     static boolean heard(Step step, NodeId from, Progress progress, Incarnation life, long round) {
+        if (progress.rolledBack.filter(life::equals).isPresent()) {
+            return false;
+        }
         boolean another =
                 progress.incarnation.filter(known -> !known.equals(life)).isPresent();
         boolean counted =
@@ -101,6 +106,9 @@ final class Replication {
         if (index > last) {
             throw Invariants.broken(step.state, id + " acknowledges entry " + index + ", the log ends at " + last);
         }
+        if (index > progress.match) {
+            progress.matchRound = step.leading().rounds.current();
+        }
         progress.matched(index, step.now);
         progress.catchUp = progress.catchUp.reached(progress.match, last, step.now, step.times.election());
         if (progress.mode == Progress.Mode.PROBE) {
@@ -109,6 +117,14 @@ final class Replication {
             progress.replicate();
             step.out.stopSnapshot.add(id);
         }
+    }
+
+    /** The peer rejected a message that was sent after its acknowledgement had arrived, so the rejection is not a late one. */
+    private static void rolledBack(Step step, NodeId id, Progress progress) {
+        if (progress.mode == Progress.Mode.SNAPSHOT) {
+            step.out.stopSnapshot.add(id);
+        }
+        progress.disown(step.state.log().lastIndex(), step.now);
     }
 
     /** No transport promise is broken by that: goes back to one message at a time. */

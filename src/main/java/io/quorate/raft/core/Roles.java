@@ -50,6 +50,7 @@ final class Roles {
         Leading leading = new Leading(state.log().lastIndex() + 1, step.now);
         state.role = Role.LEADER;
         state.campaigns = 0;
+        state.rejoin = Optional.empty();
         state.leader = Optional.of(step.self);
         state.leading = Optional.of(leading);
         state.votes.clear();

@@ -11,10 +11,11 @@ final class Successors {
 
     private Successors() {}
 
-    /** The one with the longest log; of those, the one with the highest priority. Nobody on a node that does not lead. */
+    /** By longest log, then by priority; an avoided member only if there is no other. Empty on a node that does not lead. */
     static Optional<NodeId> mostAdvanced(Step step) {
         return present(step)
-                .max(Comparator.comparingLong((Member member) -> progress(step, member).match)
+                .max(Comparator.comparing((Member member) -> !step.state.avoided.contains(member.id()))
+                        .thenComparingLong(member -> progress(step, member).match)
                         .thenComparingInt(Member::priority))
                 .map(Member::id);
     }
@@ -27,7 +28,7 @@ final class Successors {
                 .map(Member::priority)
                 .orElse(0);
         return present(step)
-                .filter(member -> member.priority() > own)
+                .filter(member -> member.priority() > own && !step.state.avoided.contains(member.id()))
                 .filter(member -> progress(step, member).catchUp.isCaughtUp(step.now, step.times.election()))
                 .max(Comparator.comparingInt(Member::priority)
                         .thenComparingLong(member -> progress(step, member).match))

@@ -1,6 +1,7 @@
 package io.quorate.raft.core;
 
 import io.quorate.raft.core.log.Log;
+import io.quorate.raft.core.log.LogPosition;
 import io.quorate.raft.core.log.Write;
 import io.quorate.raft.core.membership.NodeId;
 import io.quorate.raft.core.message.VoteRequest;
@@ -16,7 +17,9 @@ final class Votes {
     private Votes() {}
 
     static void onRequest(Step step, NodeId from, VoteRequest request) {
-        if (request.preVote()) {
+        if (!Rollbacks.permits(step, new LogPosition(request.lastTerm(), request.lastIndex()))) {
+            step.out.sendNow(from, new VoteResponse(step.state.term(), request.preVote(), false));
+        } else if (request.preVote()) {
             onPreVote(step, from, request);
         } else {
             onVote(step, from, request);

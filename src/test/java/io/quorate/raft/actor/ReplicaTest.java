@@ -35,6 +35,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
+import java.util.Set;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicLong;
@@ -108,6 +109,7 @@ class ReplicaTest {
                 new Replica.Transfer(Optional.empty(), new CompletableFuture<>()),
                 new Replica.TakeSnapshot(new CompletableFuture<>()),
                 new Replica.Abstain(Duration.ofSeconds(1)),
+                new Replica.Avoid(Set.of(new NodeId(OTHER))),
                 new Replica.Inbound(from(new Payload.Hello(true, false, List.of(), Map.of()))),
                 new Replica.Disk(new LogWriter.Written(0)),
                 new Replica.Vault(new SnapshotVault.NotStored(SNAPSHOT, "the disk is full")),

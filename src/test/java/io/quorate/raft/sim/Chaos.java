@@ -51,6 +51,7 @@ final class Chaos {
     private final Operator operator;
     private final Dice dice;
     private final Partitions partitions;
+    private final OlderCopies copies;
     private final List<Fault> enabled;
     private final List<Lasting> lasting = new ArrayList<>();
     private final long pace;
@@ -61,11 +62,24 @@ final class Chaos {
         this.operator = operator;
         this.dice = new Dice(world.plan().seed(), "faults");
         this.partitions = new Partitions(world, dice);
+        this.copies = new OlderCopies(world, operator, this::endLasting);
         this.enabled = STRIKING.stream().filter(world.plan()::has).toList();
         this.pace = dice.between(150, 1_500) * Schedule.MILLI;
     }
 
-    void strikeLater() {
+    void begin() {
+        if (world.plan().has(Fault.ROLLBACK)) {
+            copies.copyLater();
+            rollBackLater();
+        }
+        strikeLater();
+    }
+
+    long rollbacks() {
+        return copies.restored();
+    }
+
+    private void strikeLater() {
         world.schedule().in(dice.around(pace), "chaos", "strikes", () -> {
             if (!world.isHealed() && !enabled.isEmpty()) {
                 do {
@@ -85,6 +99,9 @@ final class Chaos {
     }
 
     private void strike(Fault fault) {
+        if (world.isCalm()) {
+            return;
+        }
         Machine machine = victim();
         world.trace().add("                " + fault + " strikes, at " + machine.id() + " if at one");
         switch (fault) {
@@ -183,6 +200,26 @@ final class Chaos {
         }
     }
 
+    /** Some node lags first, so that the victim's vote can elect a leader without the latest entries. */
+    private void rollBackLater() {
+        world.schedule().in(dice.around(Schedule.SECOND), "chaos", "prepares a rollback", () -> {
+            if (world.isHealed()) {
+                return;
+            }
+            long lagMillis = dice.between(200, 900);
+            if (!world.isCalm()) {
+                last(
+                        lagMillis + 1,
+                        partitions.alone(
+                                dice.pick(List.copyOf(world.machines())).id()));
+            }
+            world.schedule().in(lagMillis * Schedule.MILLI, "chaos", "rolls back", () -> {
+                copies.restore(victim());
+                rollBackLater();
+            });
+        });
+    }
+
     private void transfer(Machine to) {
         Optional<NodeId> target = dice.chance(0.5) ? Optional.of(to.id()) : Optional.empty();
         world.machines().stream()
@@ -200,7 +237,7 @@ final class Chaos {
     /** Before it hears of its successor. */
     private void isolateSoon(NodeId node) {
         world.schedule().in(dice.between(5, 30) * Schedule.MILLI, "chaos", "isolates", node, () -> {
-            if (!world.isHealed()) {
+            if (!world.isHealed() && !world.isCalm()) {
                 last(dice.between(200, 3_000), partitions.alone(node));
             }
         });
@@ -215,9 +252,13 @@ final class Chaos {
 
     /** Everything works from now on. */
     void end() {
+        endLasting();
+        world.heal();
+    }
+
+    private void endLasting() {
         List.copyOf(lasting).forEach(Lasting::end);
         lasting.clear();
         world.machines().forEach(Machine::repair);
-        world.heal();
     }
 }

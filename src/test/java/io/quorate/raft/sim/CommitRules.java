@@ -124,10 +124,9 @@ final class CommitRules {
     }
 
     private boolean holds(Member member, Entry entry) {
-        return member.incarnation()
+        return member.incarnation().stream()
                 .flatMap(world.machine(member.id())::durable)
-                .filter(disk -> holds(disk, entry))
-                .isPresent();
+                .anyMatch(disk -> holds(disk, entry));
     }
 
     private static boolean holds(DurableState disk, Entry entry) {

@@ -11,12 +11,20 @@ import java.util.List;
  */
 final class Disk {
 
-    private DurableState durable = DurableState.EMPTY;
+    private DurableState durable;
     private List<Write> syncing = List.of();
     private List<Write> collecting = new ArrayList<>();
     private long syncingToken;
     private long collectingToken;
     private boolean busy;
+
+    Disk() {
+        this(DurableState.EMPTY);
+    }
+
+    Disk(DurableState durable) {
+        this.durable = durable;
+    }
 
     /** What is certainly there. */
     DurableState durable() {

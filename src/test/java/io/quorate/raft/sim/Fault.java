@@ -21,7 +21,8 @@ enum Fault {
     WIPE("a node comes back with an empty disk under a new incarnation"),
     TRANSFER("leadership is handed over"),
     ABSTAIN("nodes yield for a while"),
-    HINTS("the transport reports nodes as unreachable, rightly or not");
+    HINTS("the transport reports nodes as unreachable, rightly or not"),
+    ROLLBACK("a node comes back with an older copy of its disk; nodes exchange log reports");
 
     private final String meaning;
 

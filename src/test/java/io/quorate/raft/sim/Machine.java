@@ -7,14 +7,13 @@ import io.quorate.raft.core.membership.Incarnation;
 import io.quorate.raft.core.membership.NodeId;
 import io.quorate.raft.core.message.Message;
 import java.util.ArrayList;
-import java.util.HashMap;
 import java.util.List;
-import java.util.Map;
 import java.util.NavigableMap;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.UUID;
 import java.util.function.Consumer;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** A machine: disk, clock, and at times a process. What is on the disk outlives the process. */
@@ -22,11 +21,17 @@ final class Machine {
 
     private record Waiting(String what, Object detail, Consumer<Replica> action) {}
 
+    /** A copy of everything on the disk. */
+    record Copy(Incarnation incarnation, DurableState durable, NavigableMap<Long, StoredSnapshot> snapshots) {}
+
+    /** What a disk held when it was wiped, rolled back or given a new incarnation. */
+    private record FormerDisk(Incarnation incarnation, DurableState durable) {}
+
     private final World world;
     private final NodeId id;
     private final Clock clock;
     private final Dice dice;
-    private final Map<Incarnation, DurableState> formerDisks = new HashMap<>();
+    private final List<FormerDisk> formerDisks = new ArrayList<>();
     private Incarnation incarnation;
     private Disk disk = new Disk();
     private NavigableMap<Long, StoredSnapshot> snapshots = new TreeMap<>();
@@ -37,6 +42,7 @@ final class Machine {
     private long syncMean;
     private long applyMean;
     private boolean nextSyncFails;
+    private long renewals;
 
     Machine(World world, NodeId id) {
         this.world = world;
@@ -88,8 +94,10 @@ final class Machine {
     }
 
     /** What that life of the disk holds, or held when it was lost. */
-    Optional<DurableState> durable(Incarnation life) {
-        return life.equals(incarnation) ? Optional.of(disk.durable()) : Optional.ofNullable(formerDisks.get(life));
+    Stream<DurableState> durable(Incarnation life) {
+        return Stream.concat(Stream.of(new FormerDisk(incarnation, disk.durable())), formerDisks.stream())
+                .filter(each -> each.incarnation().equals(life))
+                .map(FormerDisk::durable);
     }
 
     /** From now on the node may found the group, as long as its log is empty. */
@@ -104,6 +112,9 @@ final class Machine {
         Replica started = new Replica(world, this, found, dice.any());
         replica = started;
         started.tickLater();
+        if (world.plan().has(Fault.ROLLBACK)) {
+            started.rejoin();
+        }
         foundation.ifPresent(started::found);
     }
 
@@ -122,11 +133,38 @@ final class Machine {
     /** All is lost; the next process finds an empty disk and takes a new incarnation. */
     void wipe() {
         crash();
-        formerDisks.put(incarnation, disk.durable());
+        formerDisks.add(new FormerDisk(incarnation, disk.durable()));
         incarnation = newIncarnation();
         disk = new Disk();
         snapshots = new TreeMap<>();
         foundation = Optional.empty();
+    }
+
+    Copy copy() {
+        return new Copy(incarnation, disk.durable(), new TreeMap<>(snapshots));
+    }
+
+    /** The next process finds the copy, and nothing that tells it so. */
+    void rollBack(Copy copy) {
+        crash();
+        formerDisks.add(new FormerDisk(incarnation, disk.durable()));
+        disk = new Disk(copy.durable());
+        snapshots = new TreeMap<>(copy.snapshots());
+    }
+
+    /** The running process gives up an incarnation that a leader reported as rolled back. */
+    void renew() {
+        SimulationFailure.unless(
+                formerDisks.stream().anyMatch(former -> former.incarnation().equals(incarnation)),
+                "only a rolled-back node is readmitted",
+                () -> id + " has lost nothing and is told to take a new incarnation");
+        formerDisks.add(new FormerDisk(incarnation, disk.durable()));
+        incarnation = newIncarnation();
+        renewals++;
+    }
+
+    long renewals() {
+        return renewals;
     }
 
     void pause() {

@@ -81,6 +81,10 @@ final class Network {
         }
     }
 
+    void resumeFaults() {
+        healed = false;
+    }
+
     /** From now on everything works; connections are back at once. All cuts have been taken back before. */
     void heal() {
         healed = true;

@@ -75,7 +75,7 @@ final class Operator {
 
     private Optional<MembershipChange> choose(Configuration configuration) {
         List<MembershipChange> choices = new ArrayList<>(repairs(configuration));
-        if (choices.isEmpty() && world.plan().has(Fault.MEMBERSHIP) && !world.isHealed()) {
+        if (choices.isEmpty() && world.plan().has(Fault.MEMBERSHIP) && !world.isHealed() && !world.isCalm()) {
             choices.addAll(wishes(configuration));
         }
         return choices.isEmpty() ? Optional.empty() : Optional.of(dice.pick(choices));
@@ -139,8 +139,10 @@ final class Operator {
     }
 
     private boolean isWhole(Configuration configuration) {
-        return configuration.voters().size() >= 3
-                && repairs(configuration).isEmpty()
-                && world.schedule().now() - askedAt >= PATIENCE;
+        return needsNoRepair(configuration) && world.schedule().now() - askedAt >= PATIENCE;
+    }
+
+    boolean needsNoRepair(Configuration configuration) {
+        return configuration.voters().size() >= 3 && repairs(configuration).isEmpty();
     }
 }

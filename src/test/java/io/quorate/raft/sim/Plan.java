@@ -41,13 +41,33 @@ record Plan(
         return faults.contains(fault);
     }
 
+    /** The same plan with one more fault. */
+    Plan with(Fault fault) {
+        EnumSet<Fault> more = EnumSet.of(fault);
+        more.addAll(faults);
+        return new Plan(
+                seed,
+                voters,
+                spares,
+                unbound,
+                more,
+                settings,
+                chaosEvents,
+                clients,
+                keys,
+                chunkBytes,
+                syncMillis,
+                loss);
+    }
+
+    /** Never draws {@link Fault#ROLLBACK}, which suspends the other faults and so has a series of its own. */
     static Plan of(long seed, int chaosEvents) {
         Dice dice = new Dice(seed, "plan");
         int voters = dice.pick(List.of(3, 3, 3, 5, 5, 7));
         EnumSet<Fault> faults = EnumSet.noneOf(Fault.class);
         double density = dice.real(0.1, 0.9);
         for (Fault fault : Fault.values()) {
-            if (dice.chance(density)) {
+            if (fault != Fault.ROLLBACK && dice.chance(density)) {
                 faults.add(fault);
             }
         }

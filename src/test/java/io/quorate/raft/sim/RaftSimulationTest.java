@@ -14,6 +14,17 @@ class RaftSimulationTest {
     }
 
     @Test
+    void losesNothingWhenStoresAreRolledBack() {
+        SimulationSeries series = new SimulationSeries(1, 60, 10_000).runWithRollbacks();
+        System.out.println("Raft simulation with rollbacks: " + series);
+        assertThat(series.failures()).isEmpty();
+        if (System.getProperty("simulation.seeds") == null) {
+            assertThat(series.renewals()).isGreaterThan(5);
+            assertThat(series.rollbacks() - series.renewals()).isGreaterThan(5);
+        }
+    }
+
+    @Test
     void runsTheSameWayFromTheSameSeed() {
         SeededRun first = SeededRun.of(4, 1_500, Tampering.NONE);
         SeededRun second = SeededRun.of(4, 1_500, Tampering.NONE);

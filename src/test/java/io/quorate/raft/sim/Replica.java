@@ -11,6 +11,7 @@ import io.quorate.raft.core.log.SnapshotMeta;
 import io.quorate.raft.core.membership.Configuration;
 import io.quorate.raft.core.membership.Incarnation;
 import io.quorate.raft.core.membership.NodeId;
+import io.quorate.raft.core.message.LogReport;
 import io.quorate.raft.core.message.Message;
 import io.quorate.raft.core.message.SnapshotAck;
 import java.util.ArrayDeque;
@@ -30,7 +31,7 @@ final class Replica {
 
     private final World world;
     private final Machine machine;
-    private final RaftCore core;
+    private RaftCore core;
     private final Application application;
     private final SnapshotTraffic traffic;
     private final Deque<Held> held = new ArrayDeque<>();
@@ -76,6 +77,45 @@ final class Replica {
             running.traffic.send();
             running.tickLater();
         });
+    }
+
+    void rejoin() {
+        step(new Input.Rejoining());
+        greet();
+    }
+
+    private void greet() {
+        world.machines().stream().filter(other -> other != machine).forEach(other -> report(other, true));
+        boolean settled = state.leader().isPresent() && !state.isRejoining();
+        machine.toProcessLater((settled ? 5_000 : 250) * Schedule.MILLI, "greets", Replica::greet);
+    }
+
+    /** A connection ends with the process at its far end, so a report reaches no later process. */
+    private void report(Machine to, boolean wantsAnswer) {
+        LogReport report = state.report();
+        Optional<Replica> meant = to.replica();
+        world.network()
+                .send(
+                        machine.id(),
+                        to.id(),
+                        report,
+                        () -> to.toProcess("is greeted", report, running -> {
+                            if (meant.equals(Optional.of(running))) {
+                                running.onReport(machine, report, wantsAnswer);
+                            }
+                        }));
+    }
+
+    private void onReport(Machine from, LogReport report, boolean wantsAnswer) {
+        if (state.isRolledBack(report)) {
+            machine.renew();
+            core = new RaftCore(world.plan().settings(), machine.id(), machine.incarnation());
+            step(new Input.Renewed());
+        }
+        step(new Input.Reported(from.id(), report));
+        if (wantsAnswer) {
+            report(from, false);
+        }
     }
 
     void found(Configuration configuration) {

@@ -15,10 +15,13 @@ record SeededRun(long seed, Optional<Simulation.Outcome> outcome, Optional<Failu
     record Failure(String promise, long event, String report) {}
 
     static SeededRun of(long seed, int chaosEvents, Tampering tampering) {
-        Plan plan = Plan.of(seed, chaosEvents);
+        return of(Plan.of(seed, chaosEvents), tampering);
+    }
+
+    static SeededRun of(Plan plan, Tampering tampering) {
         Simulation simulation = new Simulation(plan, tampering);
         try {
-            return new SeededRun(seed, Optional.of(simulation.run()), Optional.empty());
+            return new SeededRun(plan.seed(), Optional.of(simulation.run()), Optional.empty());
         } catch (SimulationFailure e) {
             return failed(plan, simulation, e.promise(), e);
         } catch (RuntimeException | AssertionError e) {

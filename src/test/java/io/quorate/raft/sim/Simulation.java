@@ -31,19 +31,27 @@ final class Simulation {
     }
 
     /** What happened, in figures. */
-    record Outcome(long events, long answered, long committed, long lastTerm, long changes) {}
+    record Outcome(
+            long events, long answered, long committed, long lastTerm, long changes, long rollbacks, long renewals) {}
 
     Outcome run() {
         new Foundation(world).begin();
         operator.actLater();
-        chaos.strikeLater();
+        chaos.begin();
         for (int i = 0; i < world.plan().chaosEvents(); i++) {
             step();
         }
         chaos.end();
         recovers();
         clients.check();
-        return new Outcome(events, clients.answered(), world.rules().commits().last(), lastTerm(), operator.done());
+        return new Outcome(
+                events,
+                clients.answered(),
+                world.rules().commits().last(),
+                lastTerm(),
+                operator.done(),
+                chaos.rollbacks(),
+                world.machines().stream().mapToLong(Machine::renewals).sum());
     }
 
     private void step() {
@@ -65,7 +73,7 @@ final class Simulation {
             step();
         }
         clients.close();
-        while (!clients.areIdle() || !new Agreement(world).isReached()) {
+        while (!clients.areIdle() || world.isCalm() || !new Agreement(world).isReached()) {
             within(healedAt, UNTIL_EQUAL, "all operations answered and all nodes equal");
             step();
         }

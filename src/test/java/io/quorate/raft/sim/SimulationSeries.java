@@ -2,6 +2,7 @@ package io.quorate.raft.sim;
 
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.UnaryOperator;
 
 /**
  * Many seeds, one after the other. System properties take the place of what a test asks for: {@code simulation.seeds},
@@ -22,6 +23,8 @@ final class SimulationSeries {
     private long committed;
     private long terms;
     private long changes;
+    private long rollbacks;
+    private long renewals;
 
     SimulationSeries(long firstSeed, int seeds, int chaosEvents) {
         this.firstSeed = Long.getLong("simulation.firstSeed", firstSeed);
@@ -30,8 +33,16 @@ final class SimulationSeries {
     }
 
     SimulationSeries run() {
+        return run(plan -> plan);
+    }
+
+    SimulationSeries runWithRollbacks() {
+        return run(plan -> plan.with(Fault.ROLLBACK));
+    }
+
+    private SimulationSeries run(UnaryOperator<Plan> change) {
         for (long seed = firstSeed; seed < firstSeed + seeds && failed.size() < MAX_FAILURES; seed++) {
-            SeededRun run = SeededRun.of(seed, chaosEvents, Tampering.NONE);
+            SeededRun run = SeededRun.of(change.apply(Plan.of(seed, chaosEvents)), Tampering.NONE);
             run.outcome().ifPresent(this::count);
             if (run.failure().isPresent()) {
                 failed.add(run);
@@ -47,6 +58,17 @@ final class SimulationSeries {
         committed += outcome.committed();
         terms += outcome.lastTerm();
         changes += outcome.changes();
+        rollbacks += outcome.rollbacks();
+        renewals += outcome.renewals();
+    }
+
+    long rollbacks() {
+        return rollbacks;
+    }
+
+    /** Rollbacks that a leader proved, so that the node took a new incarnation. */
+    long renewals() {
+        return renewals;
     }
 
     long runs() {
@@ -72,6 +94,6 @@ final class SimulationSeries {
     public String toString() {
         return runs + " seeds from " + firstSeed + ": " + events + " events, " + terms + " terms, " + committed
                 + " entries committed, " + answered + " operations answered, " + changes + " changes of the group, "
-                + failed.size() + " failures";
+                + rollbacks + " rollbacks, " + renewals + " new incarnations, " + failed.size() + " failures";
     }
 }

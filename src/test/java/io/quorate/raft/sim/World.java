@@ -17,6 +17,7 @@ final class World {
     private final Rules rules;
     private final NavigableMap<NodeId, Machine> machines = new TreeMap<>();
     private boolean healed;
+    private boolean calm;
 
     World(Plan plan, Tampering tampering) {
         this.plan = plan;
@@ -68,6 +69,18 @@ final class World {
     /** Whether the time of faults is over. */
     boolean isHealed() {
         return healed;
+    }
+
+    /** Whether faults are suspended until a rolled-back node is readmitted. */
+    boolean isCalm() {
+        return calm;
+    }
+
+    void calm(boolean on) {
+        calm = on;
+        if (!on && !healed) {
+            network.resumeFaults();
+        }
     }
 
     void heal() {

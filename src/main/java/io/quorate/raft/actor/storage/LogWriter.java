@@ -48,6 +48,9 @@ public class LogWriter extends AbstractPersistentActor {
      */
     public record Rebase(DurableState older) implements Command {}
 
+    /** The journal belongs to this incarnation from now on. May arrive while a batch is being written; not answered. */
+    public record Renew(Incarnation incarnation) implements Command {}
+
     /** What it tells its owner. */
     public sealed interface Event {}
 
@@ -195,6 +198,7 @@ public class LogWriter extends AbstractPersistentActor {
         return receiveBuilder()
                 .match(Append.class, this::onAppend)
                 .match(Rebase.class, this::onRebase)
+                .match(Renew.class, this::onRenew)
                 .match(DeleteMessagesSuccess.class, done -> LOG.debug("Journal trimmed to {}", done.toSequenceNr()))
                 .match(
                         DeleteMessagesFailure.class,
@@ -224,6 +228,14 @@ public class LogWriter extends AbstractPersistentActor {
         persist(
                 new JournalEvent(Optional.empty(), List.of(), Optional.of(base())),
                 event -> owner.tell(new Rebased(durable)));
+    }
+
+    private void onRenew(Renew renew) {
+        JournalEvent.Identity fresh = new JournalEvent.Identity(place.node(), renew.incarnation());
+        persist(new JournalEvent(Optional.of(fresh), List.of(), Optional.empty()), event -> {
+            identity = fresh;
+            writeMarker();
+        });
     }
 
     private static boolean needsBase(Write write) {

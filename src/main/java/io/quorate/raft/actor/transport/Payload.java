@@ -4,6 +4,7 @@ import io.quorate.raft.core.log.Bytes;
 import io.quorate.raft.core.log.RequestId;
 import io.quorate.raft.core.membership.MembershipChange;
 import io.quorate.raft.core.membership.NodeId;
+import io.quorate.raft.core.message.LogReport;
 import io.quorate.raft.core.message.Message;
 import java.util.List;
 import java.util.Map;
@@ -22,12 +23,22 @@ public sealed interface Payload {
      * @param member whether the sender's log has anything in it
      * @param nodes the sender's configured list, sorted
      * @param labels of the sender: its address, HTTP URI, data center
+     * @param log absent in the greetings of older versions
      */
-    record Hello(boolean wantsAnswer, boolean member, List<String> nodes, Map<String, String> labels)
+    record Hello(
+            boolean wantsAnswer,
+            boolean member,
+            List<String> nodes,
+            Map<String, String> labels,
+            Optional<LogReport> log)
             implements Payload {
         public Hello {
             nodes = List.copyOf(nodes);
             labels = Map.copyOf(labels);
+        }
+
+        public Hello(boolean wantsAnswer, boolean member, List<String> nodes, Map<String, String> labels) {
+            this(wantsAnswer, member, nodes, labels, Optional.empty());
         }
     }
 

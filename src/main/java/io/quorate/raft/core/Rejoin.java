@@ -1,0 +1,32 @@
+package io.quorate.raft.core;
+
+import io.quorate.raft.core.log.LogPosition;
+import io.quorate.raft.core.membership.NodeId;
+import java.util.HashSet;
+import java.util.Set;
+
+/**
+ * What a node has learned between its start and catching up with a leader.
+ *
+ * @param since when it began to ask for reports, monotonic
+ * @param reported the nodes whose reports have arrived
+ * @param longest the most up-to-date log that a voter has reported
+ * @param target the latest leader's term, and the first commit index that it sent
+ */
+record Rejoin(long since, Set<NodeId> reported, LogPosition longest, LogPosition target) {
+
+    static Rejoin begin(long now) {
+        return new Rejoin(now, Set.of(), LogPosition.START, LogPosition.START);
+    }
+
+    Rejoin withReport(NodeId from, LogPosition last) {
+        Set<NodeId> more = new HashSet<>(reported);
+        more.add(from);
+        return new Rejoin(since, Set.copyOf(more), longest.max(last), target);
+    }
+
+    /** The first commit index of a term stays the target; a busy leader's latest one might never be reached. */
+    Rejoin withLeader(long term, long commit) {
+        return term == target.term() ? this : new Rejoin(since, reported, longest, new LogPosition(term, commit));
+    }
+}

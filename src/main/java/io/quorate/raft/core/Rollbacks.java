@@ -1,0 +1,117 @@
+package io.quorate.raft.core;
+
+import io.quorate.raft.core.log.LogPosition;
+import io.quorate.raft.core.log.Write;
+import io.quorate.raft.core.membership.Member;
+import io.quorate.raft.core.membership.NodeId;
+import io.quorate.raft.core.message.AppendRequest;
+import io.quorate.raft.core.message.LogReport;
+import java.util.List;
+import java.util.Optional;
+
+/**
+ * Protects acknowledged entries from a node whose store was restored from an older copy. A node cannot see that in its own
+ * store, so after every start it compares its log with the other nodes' reports before it takes part in an election.
+ */
+final class Rollbacks {
+
+    /** Election timeouts for which a started node waits for the reports of all voters. Some of them may be down. */
+    static final int WAIT_FOR_REPORTS = 3;
+
+    /** Election timeouts for which it supports only the longest reported log. That log's owner may be unable to win. */
+    static final int WAIT_FOR_LONGEST_LOG = 6;
+
+    private Rollbacks() {}
+
+    static LogReport report(Draft state) {
+        long committedTerm = state.log().termAt(state.commitIndex).orElse(0);
+        return new LogReport(
+                state.term(),
+                LogPosition.endOf(state.log()),
+                new LogPosition(committedTerm, state.commitIndex),
+                state.leading.isEmpty()
+                        ? List.of()
+                        : state.leading.get().peers.values().stream()
+                                .flatMap(progress -> progress.rolledBack.stream())
+                                .toList());
+    }
+
+    static void onRejoin(Step step) {
+        if (!step.isLeader()) {
+            step.state.rejoin = Optional.of(Rejoin.begin(step.now));
+        }
+    }
+
+    static void onReport(Step step, NodeId from, LogReport report) {
+        Draft state = step.state;
+        state.committedElsewhere = state.committedElsewhere.max(report.committed());
+        if (state.rejoin.isEmpty()) {
+            return;
+        }
+        Rejoin rejoin = state.rejoin.get();
+        if (!rejoin.reported().contains(from)) {
+            forgoVote(step, report.term(), from + " is in term " + report.term());
+        }
+        boolean mayLead = state.configuration().filter(c -> c.isVoter(from)).isPresent();
+        state.rejoin = Optional.of(rejoin.withReport(from, mayLead ? report.last() : LogPosition.START));
+    }
+
+    /** The new incarnation is not in the configuration, so a campaign of the old one must end. */
+    static void onRenewed(Step step) {
+        Draft state = step.state;
+        if (state.role != Role.FOLLOWER) {
+            Roles.resign(step, "this node has a new storage identity");
+        }
+        forgoVote(step, state.term(), "");
+        onRejoin(step);
+    }
+
+    /** The node may have voted in that term and forgotten it. A vote for itself prevents a second one. */
+    private static void forgoVote(Step step, long term, String why) {
+        Draft state = step.state;
+        if (term > state.term()) {
+            Roles.follow(step, term, Optional.empty(), why);
+        }
+        if (term > 0 && term == state.term() && state.stored.votedFor().isEmpty()) {
+            step.write(new Write.HardState(term, Optional.of(step.self)));
+        }
+    }
+
+    /** Only an entry of the leader's own term shows that its commit index covers the earlier terms (§5.4.2). */
+    static void onAppend(Step step, AppendRequest request) {
+        Draft state = step.state;
+        if (state.rejoin.isEmpty()) {
+            return;
+        }
+        Rejoin rejoin = state.rejoin.get().withLeader(request.term(), request.commit());
+        boolean caughtUp = state.commitIndex >= rejoin.target().index()
+                && state.log().matches(state.commitIndex, request.term())
+                && !LogPosition.endOf(state.log()).isBefore(state.committedElsewhere);
+        state.rejoin = caughtUp ? Optional.empty() : Optional.of(rejoin);
+    }
+
+    /**
+     * Whether this node may support a candidate, itself included, whose log ends there. A log that lacks a committed entry
+     * can win only with the vote of a node that has lost that entry, so refusing it delays no valid election.
+     */
+    static boolean permits(Step step, LogPosition last) {
+        Draft state = step.state;
+        if (last.isBefore(state.committedElsewhere)) {
+            return false;
+        }
+        if (state.rejoin.isEmpty() || state.configurationIndex() == 0) {
+            return true;
+        }
+        Rejoin rejoin = state.rejoin.get();
+        long waited = step.now - rejoin.since();
+        return (waited >= WAIT_FOR_REPORTS * step.times.election() || hasAllReports(step, rejoin))
+                && (waited >= WAIT_FOR_LONGEST_LOG * step.times.election() || !last.isBefore(rejoin.longest()));
+    }
+
+    private static boolean hasAllReports(Step step, Rejoin rejoin) {
+        return step.state.configuration().orElseThrow().voters().stream()
+                .filter(voter -> voter.incarnation().isPresent())
+                .map(Member::id)
+                .allMatch(id -> id.equals(step.self) || rejoin.reported().contains(id));
+    }
+}

@@ -1,0 +1,36 @@
+package io.quorate.raft.actor.transport;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.fasterxml.jackson.dataformat.cbor.databind.CBORMapper;
+import io.quorate.raft.core.log.LogPosition;
+import io.quorate.raft.core.membership.Incarnation;
+import io.quorate.raft.core.message.LogReport;
+import java.io.IOException;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.UUID;
+import org.junit.jupiter.api.Test;
+
+class HelloCodecTest {
+
+    @Test
+    void aGreetingCarriesTheLogReport() {
+        LogReport report = new LogReport(
+                7, new LogPosition(7, 30), new LogPosition(6, 28), List.of(new Incarnation(new UUID(1, 2))));
+        Payload hello = new Payload.Hello(true, true, List.of("a"), Map.of(), Optional.of(report));
+
+        assertThat(ControlCodec.decode(ControlCodec.encode(hello))).isEqualTo(hello);
+    }
+
+    @Test
+    void anOlderVersionsGreetingHasNone() throws IOException {
+        byte[] older = new CBORMapper()
+                .writeValueAsBytes(Map.of(
+                        "t", "hello", "wantsAnswer", true, "member", true, "nodes", List.of("a"), "labels", Map.of()));
+
+        assertThat(ControlCodec.decode(older))
+                .isEqualTo(new Payload.Hello(true, true, List.of("a"), Map.of(), Optional.empty()));
+    }
+}
