@@ -21,7 +21,7 @@ import org.junit.jupiter.api.Test;
 class LayersTest {
 
     /** Packages that depend on no other and that every layer may use, except the client. */
-    private static final Set<String> COMMON = Set.of("model", "concurrent", "tls", "settings");
+    private static final Set<String> COMMON = Set.of("model", "concurrent", "dns", "tls", "settings");
 
     /** Layers that connect the others, and so may import any of them. */
     private static final Set<String> WIRING = Set.of("app", "demo");

@@ -1,5 +1,6 @@
 package io.quorate.app.node;
 
+import io.quorate.dns.NameLookups;
 import io.quorate.model.InstanceKey;
 import io.quorate.mysql.resolve.HostnameResolver;
 import io.quorate.publishing.HostNames;
@@ -7,7 +8,6 @@ import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.Socket;
-import java.net.UnknownHostException;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
@@ -22,6 +22,11 @@ record ResolvedNames(HostnameResolver resolver, Executor blocking) implements Ho
 
     private static final int CONNECT_MILLIS = 2_000;
 
+    /** Lets the resolver fall back to a second DNS server, which takes five seconds. */
+    private static final int LOOKUP_SECONDS = 10;
+
+    private static final NameLookups LOOKUPS = new NameLookups();
+
     @Override
     public CompletionStage<String> resolve(String host) {
         // Another thread only where somebody has to be asked: each change that names a server comes here.
@@ -32,29 +37,30 @@ record ResolvedNames(HostnameResolver resolver, Executor blocking) implements Ho
 
     @Override
     public CompletionStage<Void> connect(InstanceKey key) {
-        return CompletableFuture.runAsync(
-                () -> {
-                    try (Socket socket = new Socket()) {
-                        socket.connect(new InetSocketAddress(key.host(), key.port()), CONNECT_MILLIS);
-                    } catch (IOException e) {
-                        throw new IllegalStateException(
-                                "cannot connect to " + key.toUriAuthority() + ": " + e.getMessage(), e);
-                    }
-                },
-                blocking);
+        return LOOKUPS.addresses(key.host())
+                .orTimeout(LOOKUP_SECONDS, TimeUnit.SECONDS)
+                .handleAsync(
+                        (addresses, failure) -> {
+                            String cannot = "cannot connect to " + key.toUriAuthority() + ": ";
+                            if (failure != null) {
+                                throw new IllegalStateException(cannot + "cannot resolve " + key.host(), failure);
+                            }
+                            try (Socket socket = new Socket()) {
+                                socket.connect(new InetSocketAddress(addresses.get(0), key.port()), CONNECT_MILLIS);
+                                return null;
+                            } catch (IOException e) {
+                                throw new IllegalStateException(cannot + e.getMessage(), e);
+                            }
+                        },
+                        blocking);
     }
 
     @Override
     public CompletionStage<List<InetAddress>> addresses(String host) {
-        return CompletableFuture.supplyAsync(
-                        () -> {
-                            try {
-                                return List.of(InetAddress.getAllByName(host));
-                            } catch (UnknownHostException e) {
-                                throw new IllegalStateException("cannot resolve " + host, e);
-                            }
-                        },
-                        blocking)
+        return LOOKUPS.addresses(host)
+                .exceptionally(e -> {
+                    throw new IllegalStateException("cannot resolve " + host, e);
+                })
                 .orTimeout(CONNECT_MILLIS, TimeUnit.MILLISECONDS);
     }
 

@@ -2,10 +2,9 @@ package io.quorate.app.process;
 
 import io.quorate.config.Configuration;
 import io.quorate.config.mapping.ToJournal;
+import io.quorate.dns.LocalHostName;
 import io.quorate.readmodel.NodeFacts;
 import io.quorate.settings.RecoveryKeys;
-import java.net.InetAddress;
-import java.net.UnknownHostException;
 import java.security.SecureRandom;
 import java.time.Instant;
 import java.time.InstantSource;
@@ -50,11 +49,7 @@ public final class NodeIdentity {
 
     /** This machine's name; {@code localhost} where it has none that resolves. */
     public static String hostname() {
-        try {
-            return InetAddress.getLocalHost().getHostName();
-        } catch (UnknownHostException e) {
-            return "localhost";
-        }
+        return LocalHostName.plain().orElse("localhost");
     }
 
     private static String token() {

@@ -1,6 +1,7 @@
 package io.quorate.config.mapping;
 
 import io.quorate.config.Configuration;
+import io.quorate.dns.LocalHostName;
 import io.quorate.http.Authentication;
 import io.quorate.http.Encryption;
 import io.quorate.http.Settings;
@@ -15,8 +16,6 @@ import io.quorate.settings.ProcessKeys;
 import io.quorate.settings.PublishingKeys;
 import io.quorate.settings.RecoveryKeys;
 import io.quorate.settings.TopologyKeys;
-import java.net.InetAddress;
-import java.net.UnknownHostException;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
@@ -59,8 +58,8 @@ public final class ToHttp {
     /** The host's name is the system's; one that has no domain is the same with and without it. */
     private static Optional<String> identity(Configuration c) {
         return switch (c.get(ProcessKeys.PREPEND_MESSAGES_WITH_ORC_IDENTITY)) {
-            case "FQDN" -> hostName(true).or(() -> custom(c));
-            case "hostname" -> hostName(false).or(() -> custom(c));
+            case "FQDN" -> LocalHostName.canonical().or(() -> custom(c));
+            case "hostname" -> LocalHostName.plain().or(() -> custom(c));
             case "custom" -> custom(c);
             default -> Optional.empty();
         };
@@ -68,16 +67,6 @@ public final class ToHttp {
 
     private static Optional<String> custom(Configuration c) {
         return c.optionalText(ProcessKeys.CUSTOM_ORC_IDENTITY);
-    }
-
-    private static Optional<String> hostName(boolean isFull) {
-        try {
-            InetAddress local = InetAddress.getLocalHost();
-            return Optional.of(isFull ? local.getCanonicalHostName() : local.getHostName())
-                    .filter(name -> !name.isEmpty());
-        } catch (UnknownHostException e) {
-            return Optional.empty();
-        }
     }
 
     /** Where HTTP listens, with the key that says so, for messages. */

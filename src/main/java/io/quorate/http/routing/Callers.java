@@ -4,13 +4,12 @@ import akka.http.javadsl.model.AttributeKeys;
 import akka.http.javadsl.model.HttpHeader;
 import akka.http.javadsl.model.HttpRequest;
 import akka.http.javadsl.model.RemoteAddress;
+import io.quorate.dns.NameLookups;
 import io.quorate.http.Caller;
 import io.quorate.log.GroupStatus.MemberStatus;
 import io.quorate.service.Members;
 import io.quorate.service.port.LocalMember;
 import java.net.InetAddress;
-import java.net.UnknownHostException;
-import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -25,6 +24,7 @@ public final class Callers {
     private static final Pattern IP_ADDRESS =
             Pattern.compile("[0-9.]{7,15}|[0-9a-f]{0,4}:[0-9a-f:.]{1,40}(%[\\w.-]{1,16})?");
     private static final long LOOKUP_SECONDS = 2;
+    private static final NameLookups LOOKUPS = new NameLookups();
 
     private final Optional<LocalMember> seat;
     private final Executor blocking;
@@ -53,7 +53,8 @@ public final class Callers {
             return CompletableFuture.completedFuture(direct);
         }
         String forwarded = named(caller, client) + " via " + remote.get().getHostAddress();
-        return CompletableFuture.supplyAsync(() -> isAt(peer.get(), remote.get()) ? forwarded : direct, blocking)
+        return isAt(peer.get(), remote.get())
+                .thenApplyAsync(isPeer -> isPeer ? forwarded : direct, blocking)
                 .completeOnTimeout(direct, LOOKUP_SECONDS, TimeUnit.SECONDS);
     }
 
@@ -63,18 +64,16 @@ public final class Callers {
                 .flatMap(status -> Members.byId(status, id));
     }
 
-    private static boolean isAt(MemberStatus member, InetAddress remote) {
-        return Stream.concat(Stream.of(member.address()), member.httpUri().stream())
-                .map(address -> address.replaceAll("^https?://|(:\\d+)?/?$", ""))
-                .anyMatch(host -> resolvesTo(host, remote));
-    }
-
-    private static boolean resolvesTo(String host, InetAddress remote) {
-        try {
-            return List.of(InetAddress.getAllByName(host)).contains(remote);
-        } catch (UnknownHostException e) {
-            return false;
+    private static CompletableFuture<Boolean> isAt(MemberStatus member, InetAddress remote) {
+        CompletableFuture<Boolean> isFound = CompletableFuture.completedFuture(false);
+        for (String address : Stream.concat(Stream.of(member.address()), member.httpUri().stream())
+                .toList()) {
+            String host = address.replaceAll("^https?://|(:\\d+)?/?$", "");
+            isFound = isFound.thenCompose(isEarlier -> isEarlier
+                    ? CompletableFuture.completedFuture(true)
+                    : LOOKUPS.addresses(host).handle((found, failure) -> failure == null && found.contains(remote)));
         }
+        return isFound;
     }
 
     private static String named(Caller caller, String address) {

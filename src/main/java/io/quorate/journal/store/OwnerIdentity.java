@@ -1,7 +1,6 @@
 package io.quorate.journal.store;
 
-import java.net.InetAddress;
-import java.net.UnknownHostException;
+import io.quorate.dns.LocalHostName;
 import java.time.Instant;
 
 /** How this process introduces itself to others that want the same journal. */
@@ -12,18 +11,11 @@ public final class OwnerIdentity {
     /** {@code process 4711 on host db-a since 2026-01-31T12:00:00Z}. */
     public static String me() {
         Instant started = ProcessHandle.current().info().startInstant().orElseGet(() -> Instant.ofEpochMilli(now()));
-        return "process " + ProcessHandle.current().pid() + " on host " + host() + ", started " + started;
+        return "process " + ProcessHandle.current().pid() + " on host "
+                + LocalHostName.plain().orElse("unknown") + ", started " + started;
     }
 
     public static long now() {
         return System.currentTimeMillis();
-    }
-
-    private static String host() {
-        try {
-            return InetAddress.getLocalHost().getHostName();
-        } catch (UnknownHostException e) {
-            return "unknown";
-        }
     }
 }

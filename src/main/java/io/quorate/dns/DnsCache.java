@@ -1,0 +1,18 @@
+package io.quorate.dns;
+
+import java.security.Security;
+
+/** The JVM's cache of name lookups, which keeps an address for 30 s by default. */
+public final class DnsCache {
+
+    private DnsCache() {}
+
+    /**
+     * Lets the process follow a node, backend or key-value store that moves. Call before the first lookup, because the JVM
+     * reads these properties only once.
+     */
+    public static void shorten() {
+        Security.setProperty("networkaddress.cache.ttl", "2");
+        Security.setProperty("networkaddress.cache.negative.ttl", "1");
+    }
+}

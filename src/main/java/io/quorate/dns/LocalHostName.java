@@ -1,0 +1,67 @@
+package io.quorate.dns;
+
+import java.io.IOException;
+import java.net.InetAddress;
+import java.net.UnknownHostException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Function;
+import java.util.function.Supplier;
+
+/** This machine's name. The JDK asks DNS for it at every call; this class asks once, and waits two seconds at most. */
+public final class LocalHostName {
+
+    private static final long LOOKUP_SECONDS = 2;
+    private static final Path KERNEL_NAME = Path.of("/proc/sys/kernel/hostname");
+
+    private static final class Plain {
+        static final Optional<String> NAME = lookUp(InetAddress::getHostName, LocalHostName::fromKernel);
+    }
+
+    private static final class Canonical {
+        static final Optional<String> NAME = lookUp(InetAddress::getCanonicalHostName, LocalHostName::plain);
+    }
+
+    private LocalHostName() {}
+
+    /** Empty if the name does not resolve. */
+    public static Optional<String> plain() {
+        return Plain.NAME;
+    }
+
+    /** With the domain, if DNS answers in time. */
+    public static Optional<String> canonical() {
+        return Canonical.NAME;
+    }
+
+    private static Optional<String> lookUp(Function<InetAddress, String> name, Supplier<Optional<String>> ifSilent) {
+        CompletableFuture<Optional<String>> result = new CompletableFuture<>();
+        Thread thread = new Thread(
+                () -> {
+                    try {
+                        result.complete(Optional.of(name.apply(InetAddress.getLocalHost())));
+                    } catch (UnknownHostException e) {
+                        result.complete(Optional.empty());
+                    }
+                },
+                "name-lookup");
+        thread.setDaemon(true);
+        thread.start();
+        return result.orTimeout(LOOKUP_SECONDS, TimeUnit.SECONDS)
+                .handle((found, timeout) -> Optional.ofNullable(found))
+                .join()
+                .orElseGet(ifSilent)
+                .filter(text -> !text.isEmpty());
+    }
+
+    private static Optional<String> fromKernel() {
+        try {
+            return Optional.of(Files.readString(KERNEL_NAME).strip());
+        } catch (IOException notLinux) {
+            return Optional.empty();
+        }
+    }
+}

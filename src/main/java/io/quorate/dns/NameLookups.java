@@ -1,0 +1,60 @@
+package io.quorate.dns;
+
+import java.net.InetAddress;
+import java.net.UnknownHostException;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.LinkedBlockingQueue;
+import java.util.concurrent.ThreadPoolExecutor;
+import java.util.concurrent.TimeUnit;
+import java.util.regex.Pattern;
+
+/**
+ * Looks names up on threads of its own, since the system's resolver can be neither interrupted nor given a timeout. Requests
+ * for one name share a lookup, so a name that hangs holds one thread. Thread-safe.
+ */
+public final class NameLookups {
+
+    private static final int THREADS = 16;
+    private static final Pattern LITERAL = Pattern.compile("\\d{1,3}(\\.\\d{1,3}){3}|.*:.*");
+
+    private final Map<String, CompletableFuture<List<InetAddress>>> running = new ConcurrentHashMap<>();
+    private final ThreadPoolExecutor threads =
+            new ThreadPoolExecutor(THREADS, THREADS, 5, TimeUnit.SECONDS, new LinkedBlockingQueue<>(), task -> {
+                Thread thread = new Thread(task, "name-lookup");
+                thread.setDaemon(true);
+                return thread;
+            });
+
+    public NameLookups() {
+        threads.allowCoreThreadTimeOut(true);
+    }
+
+    /** Has no time limit; the caller may add one without affecting other callers. */
+    public CompletableFuture<List<InetAddress>> addresses(String host) {
+        CompletableFuture<List<InetAddress>> fresh = new CompletableFuture<>();
+        if (LITERAL.matcher(host).matches()) {
+            lookUp(host, fresh);
+            return fresh;
+        }
+        CompletableFuture<List<InetAddress>> earlier = running.putIfAbsent(host, fresh);
+        if (earlier != null) {
+            return earlier.copy();
+        }
+        threads.execute(() -> lookUp(host, fresh));
+        return fresh.copy();
+    }
+
+    private void lookUp(String host, CompletableFuture<List<InetAddress>> result) {
+        try {
+            List<InetAddress> found = List.of(InetAddress.getAllByName(host));
+            running.remove(host, result);
+            result.complete(found);
+        } catch (UnknownHostException | RuntimeException e) {
+            running.remove(host, result);
+            result.completeExceptionally(e);
+        }
+    }
+}

@@ -1,0 +1,7 @@
+/**
+ * Name lookups that a silent DNS server cannot block. Start at {@link io.quorate.dns.NameLookups}.
+ */
+@NullMarked
+package io.quorate.dns;
+
+import org.jspecify.annotations.NullMarked;
