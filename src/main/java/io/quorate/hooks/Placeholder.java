@@ -84,11 +84,17 @@ public enum Placeholder {
             "AUTO_INTERMEDIATE_MASTER_RECOVERY",
             "`true` or `false`: intermediate sources of this cluster are recovered",
             c -> c.cluster().recoversIntermediateSource()),
-    NODE(
+    HOST(
             List.of("orchestratorHost"),
             Optional.of("ORCHESTRATOR_HOST"),
+            "QUORATE_NODE_HOST",
+            "host name of the machine that runs the hook",
+            c -> text(HostName.VALUE)),
+    NODE(
+            List.of("quorateNode"),
+            Optional.empty(),
             "QUORATE_NODE",
-            "the node that runs the hook",
+            "ID of the node that runs the hook",
             c -> text(c.node())),
     RECOVERY_UID("recoveryUID", "RECOVERY_UID", "UID of the recovery", HookContext::recoveryUid),
     IS_SUCCESSFUL(
@@ -186,7 +192,7 @@ public enum Placeholder {
         return names;
     }
 
-    /** The documented variable, {@code ORC_...}; empty for the one placeholder that never had one. */
+    /** The documented variable, {@code ORC_...}; empty if orchestrator has none. */
     public Optional<String> legacyVariable() {
         return legacyVariable;
     }

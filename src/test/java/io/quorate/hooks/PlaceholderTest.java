@@ -1,5 +1,7 @@
 package io.quorate.hooks;
 
+import java.nio.charset.StandardCharsets;
+import java.io.IOException;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.model.InstanceKey;
@@ -12,7 +14,7 @@ import org.junit.jupiter.api.Test;
 class PlaceholderTest {
 
     @Test
-    void environmentOfARecoveryHasTheDocumentedNamesAndValues() {
+    void environmentOfARecoveryHasTheDocumentedNamesAndValues() throws IOException {
         assertThat(legacy(Contexts.recovered()))
                 .containsExactly(
                         Map.entry("ORC_AUTO_INTERMEDIATE_MASTER_RECOVERY", "false"),
@@ -32,13 +34,25 @@ class PlaceholderTest {
                         Map.entry("ORC_IS_MASTER", "true"),
                         Map.entry("ORC_IS_SUCCESSFUL", "true"),
                         Map.entry("ORC_LOST_REPLICAS", "db3:3306"),
-                        Map.entry("ORC_ORCHESTRATOR_HOST", "node1"),
+                        Map.entry("ORC_ORCHESTRATOR_HOST", hostName()),
                         Map.entry("ORC_RECOVERY_UID", "1:abc"),
                         Map.entry("ORC_REPLICA_HOSTS", "db2:3307,db3:3306"),
                         Map.entry("ORC_SUCCESSOR_ALIAS", "second"),
                         Map.entry("ORC_SUCCESSOR_BINLOG_COORDINATES", "bin.000007:4"),
                         Map.entry("ORC_SUCCESSOR_HOST", "db2"),
                         Map.entry("ORC_SUCCESSOR_PORT", "3307"));
+    }
+
+    @Test
+    void theHostIsTheMachineAndTheNodeKeepsItsId() throws IOException {
+        HookContext context = Contexts.recovered();
+        assertThat(Placeholder.ofName("orchestratorHost").flatMap(context::value)).contains(hostName());
+        assertThat(context.environment()).containsEntry("QUORATE_NODE", "node1");
+    }
+
+    private static String hostName() throws IOException {
+        Process uname = new ProcessBuilder("uname", "-n").start();
+        return new String(uname.getInputStream().readAllBytes(), StandardCharsets.UTF_8).strip();
     }
 
     @Test

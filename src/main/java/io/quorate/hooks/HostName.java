@@ -1,0 +1,28 @@
+package io.quorate.hooks;
+
+import java.io.IOException;
+import java.net.InetAddress;
+import java.net.UnknownHostException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+
+/** The name that {@code hostname} prints, which is what orchestrator gives its hooks. */
+final class HostName {
+
+    static final String VALUE = read();
+
+    private HostName() {}
+
+    /** Asks the kernel first, because the JDK also resolves the name and may wait for DNS during a failover. */
+    private static String read() {
+        try {
+            return Files.readString(Path.of("/proc/sys/kernel/hostname")).strip();
+        } catch (IOException notLinux) {
+            try {
+                return InetAddress.getLocalHost().getHostName();
+            } catch (UnknownHostException e) {
+                return "localhost";
+            }
+        }
+    }
+}
