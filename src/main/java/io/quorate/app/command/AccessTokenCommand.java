@@ -1,5 +1,6 @@
 package io.quorate.app.command;
 
+import io.quorate.model.Printable;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import io.quorate.app.process.ErrorText;
@@ -61,7 +62,7 @@ public final class AccessTokenCommand implements Callable<Integer> {
         if (response.statusCode() != 200) {
             spec.commandLine()
                     .getErr()
-                    .println("quorate: " + answer.path("Message").asText(response.body()));
+                    .println("quorate: " + Printable.line(answer.path("Message").asText(response.body())));
             return 1;
         }
         spec.commandLine().getOut().println(answer.path("Details").asText());

@@ -1,5 +1,6 @@
 package io.quorate.app.command;
 
+import io.quorate.model.Printable;
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
@@ -140,7 +141,7 @@ final class NodeClient {
 
     private IOException refusal(HttpResponse<String> response) throws IOException {
         return new IOException(base() + " answers " + response.statusCode() + ": "
-                + read(response).path("detail").asText(response.body()));
+                + Printable.line(read(response).path("detail").asText(response.body())));
     }
 
     HttpClient client() {

@@ -1,5 +1,6 @@
 package io.quorate.app.command;
 
+import io.quorate.cli.output.TerminalText;
 import com.fasterxml.jackson.databind.JsonNode;
 import java.io.IOException;
 import java.util.Optional;
@@ -99,7 +100,7 @@ public final class RaftCommand implements Runnable {
     }
 
     private int say(String text) {
-        spec.commandLine().getOut().println(text);
+        spec.commandLine().getOut().println(TerminalText.block(text));
         spec.commandLine().getOut().flush();
         return 0;
     }

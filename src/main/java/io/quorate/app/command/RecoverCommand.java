@@ -1,5 +1,6 @@
 package io.quorate.app.command;
 
+import io.quorate.cli.output.TerminalText;
 import io.quorate.config.Configuration;
 import io.quorate.config.mapping.ToRaft;
 import java.io.PrintWriter;
@@ -47,7 +48,7 @@ final class RecoverCommand implements Callable<Integer> {
             return 1;
         }
         try (StoppedNode node = StoppedNode.open(configuration.get())) {
-            out.println(node.describe());
+            out.println(TerminalText.block(node.describe()));
             if (!isAccepted) {
                 out.println("Nothing was changed. To proceed, repeat the command with --accept-data-loss.");
                 return 2;

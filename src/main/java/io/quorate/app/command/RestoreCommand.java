@@ -1,5 +1,6 @@
 package io.quorate.app.command;
 
+import io.quorate.model.Printable;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.quorate.service.backup.Backup;
 import java.io.IOException;
@@ -60,7 +61,7 @@ public final class RestoreCommand implements Callable<Integer> {
         if (!report.path("kept").isEmpty()) {
             out.println("Kept, although the backup differs (see --replace): " + counts(report.path("kept")));
         }
-        report.path("warnings").forEach(warning -> out.println("Warning: " + warning.asText()));
+        report.path("warnings").forEach(warning -> out.println("Warning: " + Printable.line(warning.asText())));
         return 0;
     }
 

@@ -1,5 +1,6 @@
 package io.quorate.app.command;
 
+import io.quorate.model.Printable;
 import io.quorate.config.Configuration;
 import io.quorate.config.mapping.ToRaft;
 import java.io.PrintWriter;
@@ -57,7 +58,7 @@ final class SkipEntryCommand implements Callable<Integer> {
     private int skip(StoppedNode node, UnreadableEntry unreadable, PrintWriter out) {
         long found = unreadable.entry().index();
         out.println("Entry " + found + " of term " + unreadable.entry().term() + " cannot be applied: "
-                + unreadable.cause().getMessage());
+                + Printable.line(String.valueOf(unreadable.cause().getMessage())));
         if (unreadable.needsUpgrade()) {
             out.println("Nothing was changed: the entry is valid and must not be skipped.");
             return 1;

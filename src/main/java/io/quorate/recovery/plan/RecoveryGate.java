@@ -1,5 +1,7 @@
 package io.quorate.recovery.plan;
 
+import io.quorate.model.WallTime;
+import io.quorate.text.ShellWord;
 import io.quorate.model.FailureSummary;
 import io.quorate.model.InstanceKey;
 import io.quorate.model.Member;
@@ -193,16 +195,16 @@ public final class RecoveryGate {
                 .map(d -> Check.fail(
                         Gate.DOWNTIME,
                         "the whole cluster is downtimed: " + d.reason() + ", until "
-                                + d.ends().truncatedTo(ChronoUnit.MILLIS),
+                                + WallTime.text(d.ends()),
                         "begin-cluster-downtime",
                         "quorate-client end-cluster-downtime " + cluster()));
         return ofAll.or(() -> failed().flatMap(m -> m.annotations().ownDowntimeAt(now))
                         .map(d -> Check.fail(
                                 Gate.DOWNTIME,
                                 failure.key() + " is downtimed: " + d.reason() + ", until "
-                                        + d.ends().truncatedTo(ChronoUnit.MILLIS),
+                                        + WallTime.text(d.ends()),
                                 "begin-downtime",
-                                "quorate-client end-downtime " + failure.key())))
+                                "quorate-client end-downtime " + ShellWord.of(failure.key()))))
                 .orElseGet(() -> Check.pass(Gate.DOWNTIME, failure.key() + " has no downtime", "begin-downtime"));
     }
 
@@ -212,7 +214,7 @@ public final class RecoveryGate {
                         Gate.MAINTENANCE,
                         failure.key() + " is in maintenance",
                         "begin-maintenance",
-                        "quorate-client end-maintenance " + failure.key())
+                        "quorate-client end-maintenance " + ShellWord.of(failure.key()))
                 : Check.pass(Gate.MAINTENANCE, failure.key() + " is not in maintenance", "begin-maintenance");
     }
 
@@ -224,7 +226,7 @@ public final class RecoveryGate {
                     Gate.REPLACED,
                     failure.key() + " is fenced; the primary is " + status.get().primary(),
                     "",
-                    "quorate-client rejoin " + failure.key() + ", or quorate-client release-fence " + failure.key());
+                    "quorate-client rejoin " + ShellWord.of(failure.key()) + ", or quorate-client release-fence " + ShellWord.of(failure.key()));
         }
         boolean isPrimaryAgain =
                 status.filter(known -> known.primary().equals(known.key())).isPresent();
@@ -238,7 +240,7 @@ public final class RecoveryGate {
                         Gate.REPLACED,
                         failure.key() + " was replaced by " + r.successor().orElseThrow() + " in " + describe(r),
                         "",
-                        "make it a replica: quorate-client rejoin " + failure.key()))
+                        "make it a replica: quorate-client rejoin " + ShellWord.of(failure.key())))
                 .orElseGet(() -> Check.pass(Gate.REPLACED, "it has not been replaced", ""));
     }
 
@@ -251,10 +253,10 @@ public final class RecoveryGate {
                         r.kind().replacesHead() && promoted(r)
                                 ? failure.key() + " was promoted by " + describe(r)
                                         + ", which blocks another failover until "
-                                        + r.activeUntil().truncatedTo(ChronoUnit.MILLIS)
+                                        + WallTime.text(r.activeUntil())
                                         + " unless it is acknowledged"
                                 : describe(r) + " blocks further recoveries until "
-                                        + r.activeUntil().truncatedTo(ChronoUnit.MILLIS) + " unless it is acknowledged",
+                                        + WallTime.text(r.activeUntil()) + " unless it is acknowledged",
                         r.isBrief() ? "" : "RecoveryPeriodBlockSeconds",
                         "quorate-client ack-cluster-recoveries " + cluster()
                                 + " --reason \"seen\"; otherwise the block ends in "
@@ -286,7 +288,8 @@ public final class RecoveryGate {
     }
 
     /** As one types it. */
+    /** The cluster as an argument of a suggested command. An alias can hold any text, so only a plain alias is used. */
     private String cluster() {
-        return failure.clusterAlias().isEmpty() ? failure.clusterName() : failure.clusterAlias();
+        return ShellWord.isPlain(failure.clusterAlias()) ? failure.clusterAlias() : ShellWord.of(failure.clusterName());
     }
 }

@@ -1,5 +1,7 @@
 package io.quorate.recovery.plan;
 
+import org.junit.jupiter.params.provider.ValueSource;
+import java.io.IOException;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.model.BinlogCoordinates;
@@ -84,6 +86,30 @@ class RecoveryGateTest {
                 .contains(
                         "db1:3306 was promoted by recovery 7 of db0:3306 (DeadMaster), which blocks another failover until"
                                 + " 2026-01-01T12:59:00Z unless it is acknowledged");
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"orders", "pay$(echo RAN)", "a`echo RAN`", "it's; echo RAN", "--force", "a b", "*"})
+    void aSuggestedCommandNamesTheClusterWhenPastedIntoAShell(String alias) throws IOException {
+        InstanceKey key = Topologies.key("db1");
+        String name = alias + ":3306";
+        FailureSummary failure =
+                new FailureSummary(key, "DeadMaster", "", List.of(), name, alias, "", true, false, List.of(), "");
+        String remedy = RecoveryGate.checks(
+                        failure,
+                        rule(ClusterFilter.NONE),
+                        Topologies.parse(HEALTHY),
+                        new RecoveryGate.Facts(false, List.of()),
+                        false,
+                        NOW)
+                .stream()
+                .filter(Check::hasFailed)
+                .findFirst()
+                .orElseThrow()
+                .remedy();
+        String arguments = remedy.substring("quorate-client policy ".length(), remedy.indexOf(" set "));
+        Process shell = new ProcessBuilder("sh", "-c", "printf '<%s>' " + arguments).start();
+        assertThat(shell.getInputStream()).hasContent("<" + (alias.equals("orders") ? alias : name) + ">");
     }
 
     @Test

@@ -1,5 +1,6 @@
 package io.quorate.recovery.plan.outlook;
 
+import io.quorate.text.ShellWord;
 import io.quorate.analysis.Diagnosis;
 import io.quorate.model.nodes.NodesReport;
 import io.quorate.model.nodes.Tally;
@@ -38,7 +39,7 @@ final class AgreementCheck {
                         tally.describe(),
                         KEY,
                         "repair the network or the missing nodes; or fence the server and run: quorate-client recover "
-                                + tally.server());
+                                + ShellWord.of(tally.server()));
     }
 
     private static Check ofVoters(NodesReport nodes) {

@@ -1,5 +1,6 @@
 package io.quorate.recovery.plan.outlook;
 
+import io.quorate.text.ShellWord;
 import io.quorate.analysis.Diagnosis;
 import io.quorate.analysis.Severity;
 import io.quorate.model.Instance;
@@ -78,6 +79,6 @@ public record Defect(String sentence, String remedy) {
     }
 
     private static String why(Outlooks.Scene scene) {
-        return "see the diagnosis: quorate-client why " + scene.topology().name();
+        return "see the diagnosis: quorate-client why " + ShellWord.of(scene.topology().name());
     }
 }

@@ -1,5 +1,6 @@
 package io.quorate.recovery.plan.outlook;
 
+import io.quorate.text.ShellWord;
 import io.quorate.analysis.Actionability;
 import io.quorate.analysis.AnalysisMemory;
 import io.quorate.analysis.AnalysisSettings;
@@ -221,7 +222,7 @@ public final class Outlooks {
                         code + " has no automatic recovery: " + diagnosis.code().meaning(),
                         "",
                         isDeadHead && !diagnosis.facts().replicaKeys().isEmpty()
-                                ? "to override: quorate-client force-master-failover " + diagnosis.key()
+                                ? "to override: quorate-client force-master-failover " + ShellWord.of(diagnosis.key())
                                 : "");
     }
 
@@ -258,7 +259,7 @@ public final class Outlooks {
                                         + (diagnosis.code().recovery().isPresent()
                                                 ? "recover "
                                                 : "force-master-failover ")
-                                        + diagnosis.key());
+                                        + ShellWord.of(diagnosis.key()));
     }
 
     /** What would be asked for; how long a supposed death has lasted tells nothing. */
