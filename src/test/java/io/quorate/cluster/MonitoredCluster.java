@@ -33,11 +33,7 @@ public final class MonitoredCluster implements AutoCloseable {
 
     /** @param options their settings override those of the sample */
     public MonitoredCluster(TopologyBuilder topology, String sample, NodeOptions options) throws IOException {
-        Map<String, String> settings = new LinkedHashMap<>();
-        JSON.readTree(Path.of(System.getProperty("quorate.home", "."), "conf", sample)
-                        .toFile())
-                .properties()
-                .forEach(entry -> settings.put(entry.getKey(), entry.getValue().toString()));
+        Map<String, String> settings = SampleSettings.withoutListeners(sample);
         settings.keySet().removeAll(OF_THE_HOST);
         settings.putAll(options.settings());
         servers = topology.replicas(2).start();

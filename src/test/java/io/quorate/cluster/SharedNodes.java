@@ -22,11 +22,7 @@ public final class SharedNodes {
     public static NodeGroup on(SandboxServer backend, Network network, NodeOptions options) throws IOException {
         String schema = SharedLogs.newSchemaName();
         SharedLogs.grant(backend::execute, schema);
-        Map<String, String> settings = new LinkedHashMap<>();
-        new ObjectMapper()
-                .readTree(Path.of("conf/quorate-shared.conf.json").toFile())
-                .properties()
-                .forEach(field -> settings.put(field.getKey(), field.getValue().toString()));
+        Map<String, String> settings = SampleSettings.withoutListeners("quorate-shared.conf.json");
         settings.put("MySQLOrchestratorPort", Integer.toString(backend.port()));
         settings.put("MySQLOrchestratorDatabase", NodeFile.text(schema));
         settings.put("MySQLOrchestratorPassword", NodeFile.text(SharedLogs.PASSWORD));

@@ -18,7 +18,7 @@ class GeneratedFilesTest {
     private static final String FIRST_TABLE = "### Process, web, logging, audit\n";
 
     private static final Surroundings HERE =
-            new Surroundings(Path.of(""), Path.of("no-etc"), Map.of("QUORATE_TOPOLOGY_PASSWORD", "x"));
+            new Surroundings(Path.of(""), Path.of("no-etc"), Map.of("QUORATE_TOPOLOGY_PASSWORD", "x", "QUORATE_AUTH_PASSWORD", "x"));
 
     @Test
     void theFullSampleFollowsFromTheCatalogue() throws IOException {

@@ -1,0 +1,30 @@
+package io.quorate.cluster;
+
+import com.fasterxml.jackson.core.json.JsonReadFeature;
+import com.fasterxml.jackson.databind.json.JsonMapper;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.LinkedHashMap;
+import java.util.Map;
+
+/** The settings of a sample in {@code conf/}, with JSON values. */
+final class SampleSettings {
+
+    private static final String LISTENER_KEYS = "ListenAddress|AuthenticationMethod|HTTPAuth.*|UseSSL|SSL.*|RaftTLS.*";
+
+    private SampleSettings() {}
+
+    /** Leaves out the address, TLS and authentication, for nodes that a test asks over plain HTTP. */
+    static Map<String, String> withoutListeners(String sample) throws IOException {
+        Map<String, String> settings = new LinkedHashMap<>();
+        JsonMapper.builder()
+                .enable(JsonReadFeature.ALLOW_JAVA_COMMENTS)
+                .build()
+                .readTree(Path.of(System.getProperty("quorate.home", "."), "conf", sample)
+                        .toFile())
+                .properties()
+                .forEach(entry -> settings.put(entry.getKey(), entry.getValue().toString()));
+        settings.keySet().removeIf(key -> key.matches(LISTENER_KEYS));
+        return settings;
+    }
+}

@@ -1,0 +1,60 @@
+package io.quorate.config;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.quorate.settings.RecoveryKeys;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.MethodSource;
+
+/** The configuration files that users start from are safe without an edit. */
+class ShippedFilesTest {
+
+    private static final Path DEBIAN = Path.of("packaging/debian/quorate.conf.json");
+    private static final Map<String, String> SECRETS = Map.of(
+            "QUORATE_TOPOLOGY_PASSWORD", "a",
+            "QUORATE_BACKEND_PASSWORD", "b",
+            "QUORATE_AUTH_PASSWORD", "c",
+            "EVENTS_TOKEN", "d");
+
+    /** The full sample lists the defaults, and is not meant to be run. */
+    static List<Path> files() throws IOException {
+        try (Stream<Path> samples = Files.list(Path.of("conf"))) {
+            return Stream.concat(samples, Stream.of(DEBIAN))
+                    .filter(file -> file.toString().endsWith(".conf.json") && !file.endsWith("quorate-full.conf.json"))
+                    .sorted()
+                    .toList();
+        }
+    }
+
+    private static LoadResult load(Path file, Map<String, String> variables) {
+        return new ConfigurationLoader(new Surroundings(Path.of(""), Path.of("no-etc"), variables)).load(file);
+    }
+
+    @ParameterizedTest
+    @MethodSource("files")
+    void noPortIsOpenWithoutAuthenticationAndEncryption(Path file) {
+        LoadResult result = load(file, SECRETS);
+        assertThat(result.findings()).isEmpty();
+        assertThat(SecurityChecks.of(result.configuration().orElseThrow())).isEmpty();
+    }
+
+    @ParameterizedTest
+    @MethodSource("files")
+    void aForgottenVariableDoesNotOpenAPortWithAnEmptyPassword(Path file) {
+        assertThat(load(file, Map.of()).configuration().map(SecurityChecks::of).orElse(List.of()))
+                .isEmpty();
+    }
+
+    @Test
+    void theDebianPackageRecoversNothingUntilItIsToldTo() {
+        Configuration packaged = load(DEBIAN, Map.of()).configuration().orElseThrow();
+        assertThat(packaged.get(RecoveryKeys.RECOVER_MASTER_CLUSTER_FILTERS)).isEmpty();
+    }
+}
