@@ -26,6 +26,9 @@ public final class CheckConfig {
         List<Finding> findings = new ArrayList<>(loaded.findings());
         loaded.configuration().map(SecurityChecks::of).ifPresent(findings::addAll);
         loaded.configuration()
+                .map(c -> UsabilityChecks.of(c, surroundings.workingDirectory()))
+                .ifPresent(findings::addAll);
+        loaded.configuration()
                 .map(c -> TlsFileChecks.of(c, surroundings.workingDirectory(), file -> Optional.empty()))
                 .ifPresent(findings::addAll);
         LoadResult result = new LoadResult(

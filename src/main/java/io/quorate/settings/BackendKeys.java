@@ -83,6 +83,11 @@ public final class BackendKeys {
             .from(Origin.QUORATE)
             .restart()
             .says("On a shared backend, how long the leader may be silent before another node takes over.");
+    public static final Key<Boolean> START_WITH_NEW_STORE = AREA.flag("StartWithNewStore", false)
+            .from(Origin.QUORATE)
+            .restart()
+            .says("Create a store although [another mode or backend](../backup.md#changing-the-mode-or-the-backend)"
+                    + " has left state behind. Needed for one start.");
     public static final Key<Integer> MYSQL_CONNECT_TIMEOUT_SECONDS =
             AREA.count("MySQLConnectTimeoutSeconds", 2).atLeast(1).says("Connect timeout for monitored servers.");
     public static final Key<Integer> MYSQL_CONNECTION_LIFETIME_SECONDS = AREA.count("MySQLConnectionLifetimeSeconds", 0)

@@ -1,5 +1,8 @@
 package io.quorate.config;
 
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.ParameterizedTest;
+import io.quorate.app.Main;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.nio.file.Path;
@@ -9,6 +12,12 @@ import org.junit.jupiter.api.io.TempDir;
 
 class CheckConfigTest {
 
+    /** The members of a configuration that works. */
+    private static final String GOOD = """
+            "ListenAddress": "127.0.0.1:3000", "BackendDB": "sqlite", "SQLite3DataFile": "data/new/quorate.db", \
+            "MySQLTopologyUser": "quorate", "MySQLTopologyPassword": "secret"\
+            """;
+
     private final ConfigFiles files;
 
     CheckConfigTest(@TempDir Path directory) {
@@ -17,7 +26,7 @@ class CheckConfigTest {
 
     @Test
     void aGoodFileEndsWithZero() {
-        files.write("a.json", "{\"Debug\": true, \"ListenAddress\": \"127.0.0.1:3000\"}");
+        files.write("a.json", "{" + GOOD + "}");
         CheckConfig.Report report = CheckConfig.run(List.of(Path.of("a.json")), files.surroundings());
         assertThat(report.exitCode()).isZero();
         assertThat(report.text()).isEqualTo("a.json: no errors, no warnings" + System.lineSeparator());
@@ -25,7 +34,7 @@ class CheckConfigTest {
 
     @Test
     void warningsAloneEndWithZero() {
-        files.write("a.json", "{\"Debugg\": true, \"ListenAddress\": \"127.0.0.1:3000\"}");
+        files.write("a.json", "{\"Debugg\": true, " + GOOD + "}");
         CheckConfig.Report report = CheckConfig.run(List.of(Path.of("a.json")), files.surroundings());
         assertThat(report.exitCode()).isZero();
         assertThat(report.text().lines())
@@ -45,6 +54,39 @@ class CheckConfigTest {
                                 + " quotes")
                 .anyMatch(line -> line.startsWith("a.json:4: error: RaftDataDir is not set"))
                 .endsWith("a.json: 3 errors, no warnings");
+    }
+
+    @ParameterizedTest
+    @CsvSource(
+            delimiter = '|',
+            textBlock = """
+            0 | MySQLTopologyPassword     | "MySQLTopologyPassword": ""
+            0 | MySQLTopologyUser         | "MySQLTopologyUser": ""
+            0 | SQLite3DataFile           | "SQLite3DataFile": "a.json/data/quorate.db"
+            0 | SQLite3DataFile           | "SQLite3DataFile": "."
+            0 | RaftDataDir               | "RaftEnabled": true, "RaftDataDir": "a.json"
+            0 | AuditLogFile              | "AuditLogFile": "a.json/audit.log"
+            0 | ListenSocket              | "ListenSocket": "a.json/quorate.sock"
+            0 | ListenAddress             | "RaftEnabled": true, "RaftDataDir": "raft", "RaftBind": "10.0.0.1", \
+            "RaftNodes": ["10.0.0.1", "10.0.0.2", "10.0.0.3"]
+            1 | MySQLOrchestratorDatabase | "BackendDB": "mysql", "MySQLOrchestratorUser": "quorate"
+            1 | MySQLOrchestratorUser     | "BackendDB": "mysql", "MySQLOrchestratorDatabase": "quorate"
+            """)
+    void whatKeepsANodeFromWorkingIsNamed(int exitCode, String key, String members) {
+        files.write("a.json", "{" + GOOD + "}").write("b.json", "{" + members + "}");
+        CheckConfig.Report report =
+                CheckConfig.run(List.of(Path.of("a.json"), Path.of("b.json")), files.surroundings());
+        assertThat(report.text()).contains((exitCode == 0 ? "warning: " : "error: ") + key);
+        assertThat(report.exitCode()).isEqualTo(exitCode);
+    }
+
+    @Test
+    void theCommandTakesItsFilesAsTheServerDoes() {
+        files.write("a.json", "{" + GOOD + "}").write("b.json", "{\"Debug\": 1}");
+        String good = files.surroundings().workingDirectory().resolve("a.json").toString();
+        String bad = files.surroundings().workingDirectory().resolve("b.json").toString();
+        assertThat(Main.execute(List.of("check-config", "--config", good))).isZero();
+        assertThat(Main.execute(List.of("check-config", "-c", good, bad))).isOne();
     }
 
     @Test

@@ -116,6 +116,7 @@ class CatalogueTest {
                         "LogMode=auto",
                         "BackendAllowUnsafeDurability=false",
                         "BackendLeaseMillis=2500",
+                        "StartWithNewStore=false",
                         "NodeId=",
                         "RaftElectionTimeoutMillis=1000",
                         "RaftHeartbeatMillis=0",

@@ -1,5 +1,7 @@
 package io.quorate.app.command;
 
+import picocli.CommandLine.Mixin;
+import java.util.stream.Stream;
 import io.quorate.config.CheckConfig;
 import io.quorate.config.Surroundings;
 import java.nio.file.Path;
@@ -21,6 +23,9 @@ public final class CheckConfigCommand implements Callable<Integer> {
     @SuppressWarnings("NullAway.Init") // picocli sets it before call()
     private CommandSpec spec;
 
+    @Mixin
+    private ConfigFiles configFiles = new ConfigFiles();
+
     @Parameters(
             paramLabel = "FILE",
             arity = "0..*",
@@ -29,7 +34,8 @@ public final class CheckConfigCommand implements Callable<Integer> {
 
     @Override
     public Integer call() {
-        CheckConfig.Report report = CheckConfig.run(files, Surroundings.ofProcess());
+        List<Path> all = Stream.concat(configFiles.files().stream(), files.stream()).toList();
+        CheckConfig.Report report = CheckConfig.run(all, Surroundings.ofProcess());
         spec.commandLine().getOut().print(report.text());
         spec.commandLine().getOut().flush();
         return report.exitCode();

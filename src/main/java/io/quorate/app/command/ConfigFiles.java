@@ -32,6 +32,10 @@ public final class ConfigFiles {
         return result.configuration();
     }
 
+    List<Path> files() {
+        return files;
+    }
+
     /** What the files say now. */
     LoadResult read() {
         ConfigurationLoader loader = new ConfigurationLoader(Surroundings.ofProcess());

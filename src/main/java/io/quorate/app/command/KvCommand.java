@@ -51,6 +51,12 @@ public final class KvCommand implements Callable<Integer> {
         Configuration configuration = configuration(folder, join, given.get(HttpSecurityKeys.USE_SSL));
         SecurityChecks.of(configuration).forEach(spec.commandLine().getErr()::println);
         TlsFileChecks.atStart(configuration).forEach(spec.commandLine().getErr()::println);
+        try {
+            ListenerCheck.requireFree(configuration);
+        } catch (IOException e) {
+            leave(folder);
+            throw e;
+        }
         Node node = Node.start(configuration, NodeMode.KEYS_ONLY);
         NodeProcess process = NodeProcess.of(node, () -> leave(folder));
         PeersFileUpdater.start(node, options.folder());

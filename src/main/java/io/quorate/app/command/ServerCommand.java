@@ -1,5 +1,11 @@
 package io.quorate.app.command;
 
+import io.quorate.app.log.OtherStores;
+import io.quorate.config.UsabilityChecks;
+import io.quorate.config.Finding;
+import java.util.List;
+import java.nio.file.Path;
+import java.io.IOException;
 import io.quorate.app.node.Node;
 import io.quorate.app.node.RehearsalSchedule;
 import io.quorate.app.process.NodeMode;
@@ -44,7 +50,7 @@ public final class ServerCommand implements Callable<Integer> {
     private boolean enablesDatabaseUpdate;
 
     @Override
-    public Integer call() {
+    public Integer call() throws IOException {
         Optional<Configuration> configuration =
                 configFiles.load(spec.commandLine().getErr()).map(this::withFlags);
         if (configuration.isEmpty()) {
@@ -52,6 +58,13 @@ public final class ServerCommand implements Callable<Integer> {
         }
         SecurityChecks.of(configuration.get()).forEach(spec.commandLine().getErr()::println);
         TlsFileChecks.atStart(configuration.get()).forEach(spec.commandLine().getErr()::println);
+        if (!report(UsabilityChecks.of(configuration.get(), Path.of("")))) {
+            return 1;
+        }
+        ListenerCheck.requireFree(configuration.get());
+        if (!report(OtherStores.check(configuration.get()))) {
+            return 1;
+        }
         Node node = Node.start(new LiveConfiguration(configuration.get(), this::reread), NodeMode.ALL);
         NodeProcess process = NodeProcess.of(node, () -> {});
         Signals.on("HUP", node::reload);
@@ -60,6 +73,12 @@ public final class ServerCommand implements Callable<Integer> {
             node.grabElection();
         }
         return process.awaitExit(spec.commandLine().getErr());
+    }
+
+    /** Prints the findings, and returns whether the node may start. */
+    private boolean report(List<Finding> findings) {
+        findings.forEach(spec.commandLine().getErr()::println);
+        return findings.stream().noneMatch(Finding::isError);
     }
 
     private Configuration withFlags(Configuration configuration) {

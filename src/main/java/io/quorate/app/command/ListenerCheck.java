@@ -1,0 +1,95 @@
+package io.quorate.app.command;
+
+import io.quorate.config.Configuration;
+import io.quorate.config.mapping.ToHttp;
+import io.quorate.config.mapping.ToMonitoring;
+import io.quorate.config.mapping.ToRaft;
+import io.quorate.http.Settings;
+import io.quorate.jmx.RemoteJmx;
+import io.quorate.raft.actor.RaftNodeSettings;
+import io.quorate.settings.ProcessKeys;
+import java.io.IOException;
+import java.net.InetSocketAddress;
+import java.net.ServerSocket;
+import java.net.UnixDomainSocketAddress;
+import java.nio.channels.SocketChannel;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+
+/**
+ * Binds and releases every port of a node before it starts. The node itself binds its HTTP port last, when it has already
+ * opened its store and begun to probe.
+ */
+final class ListenerCheck {
+
+    /** Held together, so that two settings with the same port are found too. */
+    private final List<ServerSocket> bound = new ArrayList<>();
+
+    private ListenerCheck() {}
+
+    /** @throws IOException naming the setting whose address cannot be used */
+    static void requireFree(Configuration c) throws IOException {
+        ListenerCheck check = new ListenerCheck();
+        try {
+            check.bindAll(c);
+        } finally {
+            for (ServerSocket socket : check.bound) {
+                socket.close();
+            }
+        }
+    }
+
+    private void bindAll(Configuration c) throws IOException {
+        Optional<String> socket = c.optionalText(ProcessKeys.LISTEN_SOCKET);
+        if (socket.isPresent()) {
+            requireUnused(Path.of(socket.get()));
+        } else {
+            Settings http = ToHttp.settings(c);
+            bind("ListenAddress", http.listenHost(), http.listenPort());
+        }
+        if (ToRaft.isGroup(c)) {
+            RaftNodeSettings raft = ToRaft.settings(c);
+            bind("RaftBind", raft.bindHost(), raft.bindPort());
+        }
+        Optional<RemoteJmx.Listener> jmx = ToMonitoring.remoteJmx(c);
+        if (jmx.isPresent()) {
+            bind("JmxListenAddress", jmx.get().host(), jmx.get().port());
+        }
+    }
+
+    private void bind(String key, String host, int port) throws IOException {
+        ServerSocket socket = new ServerSocket();
+        bound.add(socket);
+        try {
+            socket.bind(host.isEmpty() ? new InetSocketAddress(port) : new InetSocketAddress(host, port));
+        } catch (IOException e) {
+            throw new IOException("cannot listen on " + host + ":" + port + " (" + key + "): " + e.getMessage()
+                    + ". Choose a free port on an address of this host, or stop the process that uses the port");
+        }
+    }
+
+    private static void requireUnused(Path socket) throws IOException {
+        String prefix = "cannot listen on " + socket + " (ListenSocket): ";
+        if (isListening(socket)) {
+            throw new IOException(prefix + "another process listens there. Stop it, or name another path");
+        }
+        if (Files.isRegularFile(socket) || Files.isDirectory(socket)) {
+            throw new IOException(prefix + "it exists and is not a socket. Name another path");
+        }
+        Path directory = socket.toAbsolutePath().getParent();
+        if (directory != null && Files.exists(directory) && !Files.isWritable(directory)) {
+            throw new IOException(prefix + "its directory is not writable. Correct that, or name another path");
+        }
+    }
+
+    private static boolean isListening(Path socket) {
+        try (SocketChannel channel = SocketChannel.open(UnixDomainSocketAddress.of(socket))) {
+            return channel.isConnected();
+        } catch (IOException missingOrStale) {
+            return false;
+        }
+    }
+}

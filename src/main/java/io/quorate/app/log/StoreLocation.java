@@ -1,0 +1,105 @@
+package io.quorate.app.log;
+
+import io.quorate.settings.Key;
+import java.util.HashSet;
+import java.nio.file.Path;
+import com.typesafe.config.Config;
+import com.typesafe.config.ConfigFactory;
+import io.quorate.config.Configuration;
+import io.quorate.config.mapping.ToJournal;
+import io.quorate.config.mapping.ToRaft;
+import io.quorate.journal.mysql.MysqlConnections;
+import io.quorate.journal.mysql.MysqlTables;
+import io.quorate.journal.shared.SharedJournal;
+import io.quorate.journal.sqlite.JournalFile;
+import io.quorate.journal.store.Session;
+import io.quorate.journal.store.StoreSettings;
+import io.quorate.journal.store.UsedStreams;
+import io.quorate.settings.BackendKeys;
+import io.quorate.settings.RaftKeys;
+import java.sql.Connection;
+import java.sql.SQLException;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Set;
+
+/**
+ * Where a node with this configuration keeps its state: a database, and the Raft log or the other log in it. Single and
+ * shared nodes use the same log.
+ */
+record StoreLocation(Configuration configuration) {
+
+    private static final int UNKNOWN_DATABASE = 1049;
+    private static final String RAFT_STREAMS = "raft-log-";
+
+    /** The locations that the configuration would have with another {@code BackendDB} or {@code RaftEnabled}. */
+    List<StoreLocation> alternatives() {
+        List<StoreLocation> all = new ArrayList<>();
+        if (isSet(BackendKeys.SQLITE3_DATA_FILE)) {
+            StoreLocation single = with("sqlite", "single");
+            all.add(single);
+            // RaftDataDir may have been this directory; the two logs are then in one file.
+            all.add(with("sqlite", "raft").in(ToJournal.file(single.configuration).resolveSibling(".")));
+        }
+        if (isSet(RaftKeys.RAFT_DATA_DIR)) {
+            all.add(with("sqlite", "raft"));
+        }
+        if (isSet(BackendKeys.MYSQL_ORCHESTRATOR_DATABASE) && isSet(BackendKeys.MYSQL_ORCHESTRATOR_USER)) {
+            all.add(with("mysql", "single"));
+            all.add(with("mysql", "raft"));
+        }
+        Set<String> seen = new HashSet<>(Set.of(toString()));
+        return all.stream().filter(location -> seen.add(location.toString())).toList();
+    }
+
+    private boolean isSet(Key<String> key) {
+        return !configuration.get(key).isEmpty();
+    }
+
+    private StoreLocation with(String backend, String mode) {
+        return new StoreLocation(
+                configuration.with(BackendKeys.BACKEND_DB, backend).with(RaftKeys.LOG_MODE, mode));
+    }
+
+    private StoreLocation in(Path raftDirectory) {
+        return new StoreLocation(configuration.with(RaftKeys.RAFT_DATA_DIR, raftDirectory.toString()));
+    }
+
+    /** Equal for locations in the same database. */
+    String database() {
+        return ToJournal.isMysql(configuration)
+                ? "the MySQL schema " + ToJournal.description(configuration)
+                : ToJournal.file(configuration).normalize().toString();
+    }
+
+    /** Connects to the database, and changes nothing. */
+    Set<String> usedStreams() throws SQLException {
+        if (!ToJournal.isMysql(configuration)) {
+            return JournalFile.usedStreams(ToJournal.file(configuration));
+        }
+        // A backend that the node no longer uses may hang, and must not hold up the start.
+        Config journal = ToJournal.config(configuration.with(BackendKeys.MYSQL_ORCHESTRATOR_READ_TIMEOUT_SECONDS, 5))
+                .withFallback(ConfigFactory.load());
+        StoreSettings settings = StoreSettings.from(journal.getConfig("quorate.journal.store"));
+        try (Connection connection = new MysqlConnections(settings.mysql()).open();
+                Session session = new Session(connection)) {
+            return MysqlTables.exists(session, "journal_event") ? UsedStreams.of(session) : Set.of();
+        } catch (SQLException e) {
+            if (e.getErrorCode() == UNKNOWN_DATABASE) {
+                return Set.of();
+            }
+            throw e;
+        }
+    }
+
+    boolean isAmong(Set<String> streams) {
+        return ToRaft.isGroup(configuration)
+                ? streams.stream().anyMatch(stream -> stream.startsWith(RAFT_STREAMS))
+                : streams.contains(SharedJournal.STREAM);
+    }
+
+    @Override
+    public String toString() {
+        return database() + (ToRaft.isGroup(configuration) ? " (with Raft)" : " (without Raft)");
+    }
+}

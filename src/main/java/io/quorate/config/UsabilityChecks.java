@@ -1,0 +1,143 @@
+package io.quorate.config;
+
+import io.quorate.settings.BackendKeys;
+import io.quorate.settings.Key;
+import io.quorate.settings.ProcessKeys;
+import io.quorate.settings.RaftKeys;
+import io.quorate.settings.TopologyKeys;
+import java.nio.file.Files;
+import java.nio.file.InvalidPathException;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Function;
+
+/**
+ * Finds what keeps a node with a valid configuration from working. For {@code check-config} and {@code server}; commands
+ * that only read the file skip these. Problems with paths are warnings, because a file may be checked by another user
+ * or on another host than the node's.
+ */
+public final class UsabilityChecks {
+
+    private final Configuration c;
+    private final Path directory;
+    private final Findings findings = new Findings(List.of());
+
+    private UsabilityChecks(Configuration configuration, Path directory) {
+        this.c = configuration;
+        this.directory = directory;
+    }
+
+    /** @param directory the base of relative paths */
+    public static List<Finding> of(Configuration configuration, Path directory) {
+        UsabilityChecks checks = new UsabilityChecks(configuration, directory);
+        checks.backend();
+        checks.topologyAccount();
+        checks.paths();
+        checks.forwarding();
+        return checks.findings.sorted();
+    }
+
+    private boolean isMysql() {
+        return c.get(BackendKeys.BACKEND_DB).equals("mysql");
+    }
+
+    private void backend() {
+        if (!isMysql()) {
+            return;
+        }
+        for (Key<String> key : List.of(BackendKeys.MYSQL_ORCHESTRATOR_DATABASE, BackendKeys.MYSQL_ORCHESTRATOR_USER)) {
+            if (c.get(key).isEmpty()) {
+                findings.error(
+                        c.place(key).or(() -> c.place(BackendKeys.BACKEND_DB)),
+                        key.name(),
+                        key + " is not set, and BackendDB is \"mysql\"; set it, or set BackendDB to \"sqlite\" and name"
+                                + " a SQLite3DataFile");
+            }
+        }
+    }
+
+    private void topologyAccount() {
+        if (c.get(TopologyKeys.MYSQL_TOPOLOGY_USER).isEmpty()) {
+            warn(
+                    TopologyKeys.MYSQL_TOPOLOGY_USER,
+                    "is not set; name the account on the monitored servers (docs/getting-started.md)");
+        } else if (c.get(TopologyKeys.MYSQL_TOPOLOGY_PASSWORD).reveal().isEmpty()
+                && c.get(TopologyKeys.MYSQL_TOPOLOGY_SSL_CERT_FILE).isEmpty()) {
+            warn(
+                    TopologyKeys.MYSQL_TOPOLOGY_PASSWORD,
+                    "is empty; set the password of the account on the monitored servers");
+        }
+    }
+
+    private void paths() {
+        if (!isMysql() && !c.get(BackendKeys.SQLITE3_DATA_FILE).contains(":memory:")) {
+            writable(BackendKeys.SQLITE3_DATA_FILE, file -> fileProblem(file).or(() -> parentProblem(file)));
+        }
+        if (c.get(RaftKeys.RAFT_ENABLED)) {
+            writable(RaftKeys.RAFT_DATA_DIR, UsabilityChecks::directoryProblem);
+        }
+        writable(ProcessKeys.AUDIT_LOG_FILE, file -> Files.exists(file) ? fileProblem(file) : parentProblem(file));
+        writable(ProcessKeys.LISTEN_SOCKET, UsabilityChecks::parentProblem);
+    }
+
+    private void writable(Key<String> key, Function<Path, Optional<String>> problem) {
+        try {
+            c.optionalText(key)
+                    .map(text -> directory.resolve(text).toAbsolutePath())
+                    .flatMap(problem)
+                    .ifPresent(found -> warn(key, "cannot be used: " + found + "; correct that, or name another path"));
+        } catch (InvalidPathException e) {
+            warn(key, "is not a valid file name");
+        }
+    }
+
+    private static Optional<String> fileProblem(Path file) {
+        if (Files.isDirectory(file)) {
+            return Optional.of(file + " is a directory");
+        }
+        return Files.exists(file) ? accessProblem(file) : Optional.empty();
+    }
+
+    private static Optional<String> parentProblem(Path path) {
+        return Optional.ofNullable(path.getParent()).flatMap(UsabilityChecks::directoryProblem);
+    }
+
+    /** A missing directory is created, so its nearest existing ancestor decides. */
+    private static Optional<String> directoryProblem(Path path) {
+        if (!Files.exists(path)) {
+            return parentProblem(path);
+        }
+        return Files.isDirectory(path) ? accessProblem(path) : Optional.of(path + " is not a directory");
+    }
+
+    private static Optional<String> accessProblem(Path path) {
+        return Files.isWritable(path)
+                ? Optional.empty()
+                : Optional.of("the user " + System.getProperty("user.name") + " may not write to " + path);
+    }
+
+    private void forwarding() {
+        boolean hasRemotePeers = c.get(RaftKeys.RAFT_ENABLED)
+                && c.get(RaftKeys.RAFT_NODES).size() > 1
+                && c.get(RaftKeys.RAFT_NODES).stream()
+                        .flatMap(entry -> NodeAddress.ofEntry(entry, 0).stream())
+                        .anyMatch(node -> !node.isLoopback());
+        if (!hasRemotePeers || !c.get(RaftKeys.HTTP_ADVERTISE).isEmpty()) {
+            return;
+        }
+        String problem = "cannot be reached from other nodes, so they cannot forward requests while this node leads;"
+                + " listen on an address of the network (docs/security.md), or name a proxy in HTTPAdvertise";
+        if (!c.get(ProcessKeys.LISTEN_SOCKET).isEmpty()) {
+            warn(ProcessKeys.LISTEN_SOCKET, problem);
+        } else if (NodeAddress.parse(c.get(ProcessKeys.LISTEN_ADDRESS), 0)
+                .filter(NodeAddress::isLoopback)
+                .isPresent()) {
+            warn(ProcessKeys.LISTEN_ADDRESS, problem);
+        }
+    }
+
+    private void warn(Key<?> key, String problem) {
+        findings.warning(c.place(key), key.name(), key + " " + problem);
+    }
+}
