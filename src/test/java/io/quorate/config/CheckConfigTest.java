@@ -1,14 +1,14 @@
 package io.quorate.config;
 
-import org.junit.jupiter.params.provider.CsvSource;
-import org.junit.jupiter.params.ParameterizedTest;
-import io.quorate.app.Main;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.quorate.app.Main;
 import java.nio.file.Path;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 class CheckConfigTest {
 
@@ -57,9 +57,7 @@ class CheckConfigTest {
     }
 
     @ParameterizedTest
-    @CsvSource(
-            delimiter = '|',
-            textBlock = """
+    @CsvSource(delimiter = '|', textBlock = """
             0 | MySQLTopologyPassword     | "MySQLTopologyPassword": ""
             0 | MySQLTopologyUser         | "MySQLTopologyUser": ""
             0 | SQLite3DataFile           | "SQLite3DataFile": "a.json/data/quorate.db"

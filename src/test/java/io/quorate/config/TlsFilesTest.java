@@ -52,7 +52,8 @@ class TlsFilesTest {
 
     private int exitCode() {
         files.write("backend.json", "{\"BackendDB\": \"sqlite\", \"SQLite3DataFile\": \"quorate.db\"}");
-        return CheckConfig.run(List.of(Path.of("a.json"), Path.of("backend.json")), files.surroundings()).exitCode();
+        return CheckConfig.run(List.of(Path.of("a.json"), Path.of("backend.json")), files.surroundings())
+                .exitCode();
     }
 
     @ParameterizedTest

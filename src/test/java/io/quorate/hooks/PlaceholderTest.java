@@ -1,10 +1,10 @@
 package io.quorate.hooks;
 
-import java.nio.charset.StandardCharsets;
-import java.io.IOException;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.model.InstanceKey;
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
 import java.util.Map;
 import java.util.Optional;
 import java.util.SortedMap;
@@ -46,7 +46,8 @@ class PlaceholderTest {
     @Test
     void theHostIsTheMachineAndTheNodeKeepsItsId() throws IOException {
         HookContext context = Contexts.recovered();
-        assertThat(Placeholder.ofName("orchestratorHost").flatMap(context::value)).contains(hostName());
+        assertThat(Placeholder.ofName("orchestratorHost").flatMap(context::value))
+                .contains(hostName());
         assertThat(context.environment()).containsEntry("QUORATE_NODE", "node1");
     }
 

@@ -1,12 +1,12 @@
 package io.quorate.app.command;
 
-import io.quorate.model.Printable;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import io.quorate.app.process.ErrorText;
 import io.quorate.app.process.PeerHttpClient;
 import io.quorate.config.Configuration;
 import io.quorate.config.mapping.ToHttp;
+import io.quorate.model.Printable;
 import io.quorate.settings.HttpSecurityKeys;
 import io.quorate.settings.ProcessKeys;
 import io.quorate.settings.RaftKeys;

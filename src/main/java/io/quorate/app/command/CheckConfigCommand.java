@@ -1,13 +1,13 @@
 package io.quorate.app.command;
 
-import picocli.CommandLine.Mixin;
-import java.util.stream.Stream;
 import io.quorate.config.CheckConfig;
 import io.quorate.config.Surroundings;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.concurrent.Callable;
+import java.util.stream.Stream;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Parameters;
 import picocli.CommandLine.Spec;
@@ -34,7 +34,8 @@ public final class CheckConfigCommand implements Callable<Integer> {
 
     @Override
     public Integer call() {
-        List<Path> all = Stream.concat(configFiles.files().stream(), files.stream()).toList();
+        List<Path> all =
+                Stream.concat(configFiles.files().stream(), files.stream()).toList();
         CheckConfig.Report report = CheckConfig.run(all, Surroundings.ofProcess());
         spec.commandLine().getOut().print(report.text());
         spec.commandLine().getOut().flush();

@@ -1,6 +1,5 @@
 package io.quorate.app.command;
 
-import io.quorate.model.Printable;
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
@@ -8,6 +7,7 @@ import io.quorate.client.ClientTls;
 import io.quorate.client.Credentials;
 import io.quorate.client.Endpoints;
 import io.quorate.client.TransportFailure;
+import io.quorate.model.Printable;
 import java.io.IOException;
 import java.net.URI;
 import java.net.URLEncoder;

@@ -1,7 +1,7 @@
 package io.quorate.app.command;
 
-import io.quorate.cli.output.TerminalText;
 import com.fasterxml.jackson.databind.JsonNode;
+import io.quorate.cli.output.TerminalText;
 import java.io.IOException;
 import java.util.Optional;
 import java.util.TreeMap;

@@ -1,7 +1,7 @@
 package io.quorate.app.command;
 
-import io.quorate.model.Printable;
 import com.fasterxml.jackson.databind.JsonNode;
+import io.quorate.model.Printable;
 import io.quorate.service.backup.Backup;
 import java.io.IOException;
 import java.io.InputStream;

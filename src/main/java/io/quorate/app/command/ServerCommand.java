@@ -1,21 +1,21 @@
 package io.quorate.app.command;
 
 import io.quorate.app.log.OtherStores;
-import io.quorate.config.UsabilityChecks;
-import io.quorate.config.Finding;
-import java.util.List;
-import java.nio.file.Path;
-import java.io.IOException;
 import io.quorate.app.node.Node;
 import io.quorate.app.node.RehearsalSchedule;
 import io.quorate.app.process.NodeMode;
 import io.quorate.app.process.Signals;
 import io.quorate.config.Configuration;
+import io.quorate.config.Finding;
 import io.quorate.config.LiveConfiguration;
 import io.quorate.config.LoadResult;
 import io.quorate.config.SecurityChecks;
 import io.quorate.config.TlsFileChecks;
+import io.quorate.config.UsabilityChecks;
 import io.quorate.settings.BackendKeys;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
@@ -65,14 +65,25 @@ public final class ServerCommand implements Callable<Integer> {
         if (!report(OtherStores.check(configuration.get()))) {
             return 1;
         }
-        Node node = Node.start(new LiveConfiguration(configuration.get(), this::reread), NodeMode.ALL);
-        NodeProcess process = NodeProcess.of(node, () -> {});
-        Signals.on("HUP", node::reload);
-        RehearsalSchedule.start(node);
-        if (grabsElection) {
-            node.grabElection();
+        return run(configuration.get());
+    }
+
+    private int run(Configuration initial) {
+        Configuration current = initial;
+        while (true) {
+            LiveConfiguration live = new LiveConfiguration(current, this::reread);
+            Node node = Node.start(live, NodeMode.ALL);
+            NodeProcess process = NodeProcess.of(node, () -> {});
+            Signals.on("HUP", node::reload);
+            RehearsalSchedule.start(node);
+            if (grabsElection) {
+                node.grabElection();
+            }
+            if (!ClockAlignment.awaitRestart(node)) {
+                return process.awaitExit(spec.commandLine().getErr());
+            }
+            current = live.current();
         }
-        return process.awaitExit(spec.commandLine().getErr());
     }
 
     /** Prints the findings, and returns whether the node may start. */

@@ -1,8 +1,8 @@
 package io.quorate.app.command;
 
-import io.quorate.model.Printable;
 import io.quorate.config.Configuration;
 import io.quorate.config.mapping.ToRaft;
+import io.quorate.model.Printable;
 import java.io.PrintWriter;
 import java.util.List;
 import java.util.Optional;

@@ -1,8 +1,5 @@
 package io.quorate.app.log;
 
-import io.quorate.settings.Key;
-import java.util.HashSet;
-import java.nio.file.Path;
 import com.typesafe.config.Config;
 import com.typesafe.config.ConfigFactory;
 import io.quorate.config.Configuration;
@@ -16,10 +13,13 @@ import io.quorate.journal.store.Session;
 import io.quorate.journal.store.StoreSettings;
 import io.quorate.journal.store.UsedStreams;
 import io.quorate.settings.BackendKeys;
+import io.quorate.settings.Key;
 import io.quorate.settings.RaftKeys;
+import java.nio.file.Path;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
 
@@ -39,7 +39,8 @@ record StoreLocation(Configuration configuration) {
             StoreLocation single = with("sqlite", "single");
             all.add(single);
             // RaftDataDir may have been this directory; the two logs are then in one file.
-            all.add(with("sqlite", "raft").in(ToJournal.file(single.configuration).resolveSibling(".")));
+            all.add(with("sqlite", "raft")
+                    .in(ToJournal.file(single.configuration).resolveSibling(".")));
         }
         if (isSet(RaftKeys.RAFT_DATA_DIR)) {
             all.add(with("sqlite", "raft"));

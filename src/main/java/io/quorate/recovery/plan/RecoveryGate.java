@@ -1,7 +1,5 @@
 package io.quorate.recovery.plan;
 
-import io.quorate.model.WallTime;
-import io.quorate.text.ShellWord;
 import io.quorate.model.FailureSummary;
 import io.quorate.model.InstanceKey;
 import io.quorate.model.Member;
@@ -9,11 +7,12 @@ import io.quorate.model.RecoveryKind;
 import io.quorate.model.RecoveryRecord;
 import io.quorate.model.ServerStatus;
 import io.quorate.model.Topology;
+import io.quorate.model.WallTime;
 import io.quorate.recovery.plan.gate.Check;
 import io.quorate.recovery.plan.gate.Gate;
+import io.quorate.text.ShellWord;
 import java.time.Duration;
 import java.time.Instant;
-import java.time.temporal.ChronoUnit;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
@@ -194,15 +193,13 @@ public final class RecoveryGate {
         Optional<Check> ofAll = topology.downtimeAt(now)
                 .map(d -> Check.fail(
                         Gate.DOWNTIME,
-                        "the whole cluster is downtimed: " + d.reason() + ", until "
-                                + WallTime.text(d.ends()),
+                        "the whole cluster is downtimed: " + d.reason() + ", until " + WallTime.text(d.ends()),
                         "begin-cluster-downtime",
                         "quorate-client end-cluster-downtime " + cluster()));
         return ofAll.or(() -> failed().flatMap(m -> m.annotations().ownDowntimeAt(now))
                         .map(d -> Check.fail(
                                 Gate.DOWNTIME,
-                                failure.key() + " is downtimed: " + d.reason() + ", until "
-                                        + WallTime.text(d.ends()),
+                                failure.key() + " is downtimed: " + d.reason() + ", until " + WallTime.text(d.ends()),
                                 "begin-downtime",
                                 "quorate-client end-downtime " + ShellWord.of(failure.key()))))
                 .orElseGet(() -> Check.pass(Gate.DOWNTIME, failure.key() + " has no downtime", "begin-downtime"));
@@ -226,7 +223,8 @@ public final class RecoveryGate {
                     Gate.REPLACED,
                     failure.key() + " is fenced; the primary is " + status.get().primary(),
                     "",
-                    "quorate-client rejoin " + ShellWord.of(failure.key()) + ", or quorate-client release-fence " + ShellWord.of(failure.key()));
+                    "quorate-client rejoin " + ShellWord.of(failure.key()) + ", or quorate-client release-fence "
+                            + ShellWord.of(failure.key()));
         }
         boolean isPrimaryAgain =
                 status.filter(known -> known.primary().equals(known.key())).isPresent();
@@ -255,8 +253,8 @@ public final class RecoveryGate {
                                         + ", which blocks another failover until "
                                         + WallTime.text(r.activeUntil())
                                         + " unless it is acknowledged"
-                                : describe(r) + " blocks further recoveries until "
-                                        + WallTime.text(r.activeUntil()) + " unless it is acknowledged",
+                                : describe(r) + " blocks further recoveries until " + WallTime.text(r.activeUntil())
+                                        + " unless it is acknowledged",
                         r.isBrief() ? "" : "RecoveryPeriodBlockSeconds",
                         "quorate-client ack-cluster-recoveries " + cluster()
                                 + " --reason \"seen\"; otherwise the block ends in "

@@ -35,16 +35,14 @@ class ListenerCheckTest {
     }
 
     @ParameterizedTest
-    @CsvSource(
-            delimiter = '|',
-            textBlock = """
+    @CsvSource(delimiter = '|', textBlock = """
             ListenAddress    | "Debug": false
             RaftBind         | "RaftEnabled": true, "RaftDataDir": "raft"
             JmxListenAddress | "JmxUser": "jmx", "JmxPassword": "secret"
             """)
     void aTakenPortIsRefusedAndAFreeOneIsReleased(String key, String others) throws IOException {
         Configuration c;
-        try (ServerSocket taken = new ServerSocket(0, 1, InetAddress.getByName("127.0.0.1"))) {
+        try (ServerSocket taken = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
             c = with("\"%s\": \"127.0.0.1:%d\", %s".formatted(key, taken.getLocalPort(), others));
             assertThatThrownBy(() -> ListenerCheck.requireFree(c)).hasMessageContaining(key);
         }

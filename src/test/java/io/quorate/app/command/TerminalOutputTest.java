@@ -38,7 +38,7 @@ class TerminalOutputTest {
     void controlCharactersAreEscaped(int status, String command, @TempDir Path folder) throws IOException {
         Path file = folder.resolve("empty.backup");
         Backup.of(ClusterState.EMPTY, Instant.EPOCH).writeTo(Files.newOutputStream(file));
-        HttpServer node = HttpServer.create(new InetSocketAddress(InetAddress.getByName("127.0.0.1"), 0), 0);
+        HttpServer node = HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
         node.createContext("/", exchange -> {
             exchange.getRequestBody().readAllBytes();
             exchange.sendResponseHeaders(status, 0);

@@ -1,7 +1,5 @@
 package io.quorate.recovery.plan;
 
-import org.junit.jupiter.params.provider.ValueSource;
-import java.io.IOException;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.model.BinlogCoordinates;
@@ -14,6 +12,7 @@ import io.quorate.model.ServerStatus;
 import io.quorate.model.Topologies;
 import io.quorate.recovery.plan.gate.Check;
 import io.quorate.recovery.plan.gate.Gate;
+import java.io.IOException;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
@@ -22,6 +21,7 @@ import java.util.Optional;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 class RecoveryGateTest {
 

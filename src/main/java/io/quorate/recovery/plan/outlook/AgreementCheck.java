@@ -1,11 +1,11 @@
 package io.quorate.recovery.plan.outlook;
 
-import io.quorate.text.ShellWord;
 import io.quorate.analysis.Diagnosis;
 import io.quorate.model.nodes.NodesReport;
 import io.quorate.model.nodes.Tally;
 import io.quorate.recovery.plan.gate.Check;
 import io.quorate.recovery.plan.gate.Gate;
+import io.quorate.text.ShellWord;
 import java.util.List;
 
 /** Evaluates {@link Gate#AGREEMENT}: by the votes on a real failure, or else by how many nodes could vote. */

@@ -1,6 +1,5 @@
 package io.quorate.recovery.plan.outlook;
 
-import io.quorate.text.ShellWord;
 import io.quorate.analysis.Diagnosis;
 import io.quorate.analysis.Severity;
 import io.quorate.model.Instance;
@@ -8,6 +7,7 @@ import io.quorate.model.InstanceKey;
 import io.quorate.model.Member;
 import io.quorate.model.Topology;
 import io.quorate.recovery.plan.CandidateVerdict;
+import io.quorate.text.ShellWord;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
@@ -79,6 +79,7 @@ public record Defect(String sentence, String remedy) {
     }
 
     private static String why(Outlooks.Scene scene) {
-        return "see the diagnosis: quorate-client why " + ShellWord.of(scene.topology().name());
+        return "see the diagnosis: quorate-client why "
+                + ShellWord.of(scene.topology().name());
     }
 }

@@ -1,6 +1,5 @@
 package io.quorate.recovery.plan.outlook;
 
-import io.quorate.text.ShellWord;
 import io.quorate.analysis.Actionability;
 import io.quorate.analysis.AnalysisMemory;
 import io.quorate.analysis.AnalysisSettings;
@@ -25,6 +24,7 @@ import io.quorate.recovery.plan.RecoveryPolicy;
 import io.quorate.recovery.plan.adjustment.Adjustment;
 import io.quorate.recovery.plan.gate.Check;
 import io.quorate.recovery.plan.gate.Gate;
+import io.quorate.text.ShellWord;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
