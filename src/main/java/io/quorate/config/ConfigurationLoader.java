@@ -66,8 +66,9 @@ public final class ConfigurationLoader {
         Configuration given = merge.merged();
         warnOfUnsupported(given, findings);
         Configuration withCredentials = new CredentialsStep(surroundings, reader, findings).apply(given);
-        Configuration configuration =
-                Normalization.normalize(withCredentials, findings).withSecretVariables(reader.secretVariables());
+        Configuration configuration = NodeNames.resolveList(
+                        Normalization.normalize(withCredentials, findings), surroundings, findings)
+                .withSecretVariables(reader.secretVariables());
         if (complete) {
             // With half a file missing, what seems contradictory may not be.
             Checks.check(configuration, findings);

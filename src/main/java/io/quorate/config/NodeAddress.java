@@ -64,8 +64,8 @@ public record NodeAddress(String host, int port) {
                 || literal().map(InetAddress::isLoopbackAddress).orElse(false);
     }
 
-    /** Asks no name server. */
-    private Optional<InetAddress> literal() {
+    /** Empty for a name. Asks no name server. */
+    Optional<InetAddress> literal() {
         if (!HostPattern.isAddress(host)) {
             return Optional.empty();
         }

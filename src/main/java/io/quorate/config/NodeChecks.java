@@ -49,7 +49,7 @@ final class NodeChecks {
             checks.warn(
                     RaftKeys.RAFT_NODES,
                     "RaftNodes does not list this node, " + own + " (RaftAdvertise); expected all nodes, in the same"
-                            + " spelling",
+                            + " spelling. If the list has this node under another name, set RaftAdvertise to that name",
                     RaftKeys.RAFT_ADVERTISE,
                     RaftKeys.RAFT_BIND);
         } else if (own.isLoopback() && nodes.stream().anyMatch(node -> !node.isLoopback())) {

@@ -1,7 +1,13 @@
 package io.quorate.config;
 
+import io.quorate.dns.NameLookups;
+import java.net.InetAddress;
+import java.net.UnknownHostException;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Function;
 
 /**
  * What the reading of a configuration depends on besides the files themselves.
@@ -9,16 +15,31 @@ import java.util.Map;
  * @param workingDirectory the directory that relative paths start from
  * @param systemDirectory {@code /etc}
  * @param variables the environment of the process
+ * @param names resolves a host name
  */
-public record Surroundings(Path workingDirectory, Path systemDirectory, Map<String, String> variables) {
+public record Surroundings(
+        Path workingDirectory,
+        Path systemDirectory,
+        Map<String, String> variables,
+        Function<String, CompletableFuture<List<InetAddress>>> names) {
 
     public Surroundings {
         variables = Map.copyOf(variables);
     }
 
+    /** Surroundings in which no host name resolves. */
+    public Surroundings(Path workingDirectory, Path systemDirectory, Map<String, String> variables) {
+        this(
+                workingDirectory,
+                systemDirectory,
+                variables,
+                host -> CompletableFuture.failedFuture(new UnknownHostException(host)));
+    }
+
     /** Those of this process. */
     public static Surroundings ofProcess() {
-        return new Surroundings(Path.of(""), Path.of("/etc"), System.getenv());
+        return new Surroundings(
+                Path.of(""), Path.of("/etc"), System.getenv(), host -> new NameLookups().addresses(host));
     }
 
     /** The environment may hold secrets and is not shown. */

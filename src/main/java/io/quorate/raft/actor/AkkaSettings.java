@@ -42,6 +42,7 @@ public final class AkkaSettings {
         values.put("akka.remote.artery.bind.bind-timeout", "60 s");
         values.put("akka.remote.artery.advanced.maximum-frame-size", LARGEST_MESSAGE);
         values.put("akka.remote.artery.advanced.buffer-pool-size", KEPT_BUFFERS);
+        values.put("akka.io.dns.inet-address.provider-object", "io.quorate.raft.actor.transport.PeerResolver$Provider");
         values.put("akka.actor.serializers.peer", "io.quorate.raft.actor.peer.PeerSerializer");
         values.put("akka.actor.serialization-bindings.\"io.quorate.raft.actor.peer.PeerMessage\"", "peer");
         if (settings.raft()

@@ -10,6 +10,7 @@ import akka.actor.typed.SupervisorStrategy;
 import akka.actor.typed.javadsl.ActorContext;
 import akka.actor.typed.javadsl.Adapter;
 import akka.actor.typed.javadsl.Behaviors;
+import akka.event.Logging;
 import akka.remote.artery.QuarantinedEvent;
 import akka.remote.artery.ThisActorSystemQuarantinedEvent;
 import io.quorate.raft.actor.transport.LinkMonitor.Action;
@@ -72,6 +73,7 @@ final class LinkRepair {
     private final ConcurrentMap<String, Destination> destinations;
     private final int timeoutTicks;
     private final Map<String, Link> links = new HashMap<>();
+    private final AddressMismatches mismatches = new AddressMismatches();
     private long ticks;
 
     private LinkRepair(
@@ -103,6 +105,7 @@ final class LinkRepair {
     private void subscribe() {
         system.getEventStream().subscribe(self, QuarantinedEvent.class);
         system.getEventStream().subscribe(self, ThisActorSystemQuarantinedEvent.class);
+        system.getEventStream().subscribe(self, Logging.Warning.class);
         system.actorSelection(CLUSTER_DAEMON).tell(new Identify(CLUSTER_DAEMON), self);
     }
 
@@ -122,6 +125,8 @@ final class LinkRepair {
         } else if (message instanceof ThisActorSystemQuarantinedEvent notice) {
             linkTo(notice.remoteAddress().address())
                     .ifPresent(link -> link.quarantineNoticeUntilTick = ticks + RECENT_NOTICE_TICKS);
+        } else if (message instanceof Logging.Warning warning) {
+            mismatches.explain(String.valueOf(warning.message())).ifPresent(text -> LOG.warn("{}", text));
         }
     }
 

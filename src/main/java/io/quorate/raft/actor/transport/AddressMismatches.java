@@ -1,0 +1,35 @@
+package io.quorate.raft.actor.transport;
+
+import java.util.HashSet;
+import java.util.Optional;
+import java.util.Set;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+
+/**
+ * Explains connections that Artery refuses because the sender spells this node's address differently. No check at start can
+ * find that, since the cause is in another node's configuration. Artery's log line is the only sign. Not thread-safe.
+ */
+final class AddressMismatches {
+
+    private static final Pattern DROPPED_HANDSHAKE = Pattern.compile("Dropping Handshake Request from \\[[^@]*@([^#]*)#"
+            + "[^@]*@(\\S*)]\\. Local address is \\[[^@]*@(\\S*)]\\.");
+
+    private static final int MOST_REPORTED = 100;
+
+    private final Set<String> reported = new HashSet<>();
+
+    /** Returns the explanation when Akka's warning shows a mismatch for the first time. */
+    Optional<String> explain(String warning) {
+        Matcher match = DROPPED_HANDSHAKE.matcher(warning);
+        if (reported.size() >= MOST_REPORTED || !match.lookingAt()) {
+            return Optional.empty();
+        }
+        return Optional.of(
+                        "The node at " + match.group(1) + " connects to this node as " + match.group(2)
+                                + ", but this node advertises " + match.group(3)
+                                + ", so its messages are refused. Unless a node"
+                                + " has just moved, set RaftAdvertise on every node to that node's address as RaftNodes spells it")
+                .filter(reported::add);
+    }
+}

@@ -1,0 +1,38 @@
+package io.quorate.raft.actor.transport;
+
+import java.net.InetAddress;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Function;
+
+/**
+ * Resolves the names of other nodes, and uses the previous result when DNS fails or is slow. A node that has taken over such an
+ * address refuses the connection's handshake, which names the intended node. Thread-safe.
+ */
+final class PeerAddresses {
+
+    /** A quarter of Artery's connection timeout, which includes the lookup. */
+    private static final long WAIT_MILLIS = 500;
+
+    private final Function<String, CompletableFuture<List<InetAddress>>> lookup;
+    private final Map<String, List<InetAddress>> lastKnown = new ConcurrentHashMap<>();
+
+    PeerAddresses(Function<String, CompletableFuture<List<InetAddress>>> lookup) {
+        this.lookup = lookup;
+    }
+
+    /** Never fails; the result is empty if the name has never resolved. A late answer of DNS serves the next call. */
+    CompletableFuture<List<InetAddress>> of(String host) {
+        CompletableFuture<List<InetAddress>> result = lookup.apply(host)
+                .thenApply(found -> {
+                    lastKnown.put(host, found);
+                    return found;
+                })
+                .exceptionally(failure -> lastKnown.getOrDefault(host, List.of()));
+        List<InetAddress> known = lastKnown.get(host);
+        return known == null ? result : result.completeOnTimeout(known, WAIT_MILLIS, TimeUnit.MILLISECONDS);
+    }
+}

@@ -1,0 +1,67 @@
+package io.quorate.raft.actor.transport;
+
+import akka.actor.AbstractActor;
+import akka.actor.Actor;
+import akka.actor.ActorRef;
+import akka.io.DnsProvider;
+import akka.io.SimpleDnsCache;
+import akka.io.SimpleDnsManager;
+import akka.io.dns.AAAARecord;
+import akka.io.dns.ARecord;
+import akka.io.dns.CachePolicy;
+import akka.io.dns.DnsProtocol;
+import akka.io.dns.ResourceRecord;
+import com.typesafe.config.Config;
+import io.quorate.dns.NameLookups;
+import java.net.Inet6Address;
+import java.net.InetAddress;
+import java.util.List;
+import scala.jdk.javaapi.CollectionConverters;
+
+/**
+ * Akka's DNS resolver on a Raft node. It adds no cache to the JVM's, so a node that moves is found quickly, and it falls back
+ * to {@link PeerAddresses last known addresses}, so a connection can be replaced while DNS is down.
+ */
+public final class PeerResolver extends AbstractActor {
+
+    /** Named in Akka's configuration. */
+    @SuppressWarnings("deprecation") // The only way to replace the resolver of Artery's connections.
+    public static final class Provider implements DnsProvider {
+        @Override
+        public Class<? extends Actor> actorClass() {
+            return PeerResolver.class;
+        }
+
+        @Override
+        public Class<? extends Actor> managerClass() {
+            return SimpleDnsManager.class;
+        }
+    }
+
+    private final PeerAddresses addresses = new PeerAddresses(new NameLookups()::addresses);
+
+    /** Called by Akka. */
+    public PeerResolver(SimpleDnsCache unusedCache, Config unusedConfig) {}
+
+    @Override
+    public Receive createReceive() {
+        return receiveBuilder().match(DnsProtocol.Resolve.class, this::resolve).build();
+    }
+
+    private void resolve(DnsProtocol.Resolve request) {
+        ActorRef sender = getSender();
+        ActorRef self = getSelf();
+        var unused = addresses.of(request.name()).thenAccept(found -> sender.tell(reply(request.name(), found), self));
+    }
+
+    private static DnsProtocol.Resolved reply(String name, List<InetAddress> found) {
+        CachePolicy.Ttl ttl = CachePolicy.Ttl$.MODULE$.never();
+        List<ResourceRecord> records = found.stream()
+                .<ResourceRecord>map(address -> address instanceof Inet6Address v6
+                        ? new AAAARecord(name, ttl, v6)
+                        : new ARecord(name, ttl, address))
+                .toList();
+        return DnsProtocol.Resolved$.MODULE$.apply(
+                name, CollectionConverters.asScala(records).toList());
+    }
+}

@@ -1,0 +1,76 @@
+package io.quorate.cluster;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Nodes whose own address is spelled differently from their entry in RaftNodes. */
+class NodeNamesIT {
+
+    private static final List<String> NAMES = List.of("node1.quorate.test", "node2.quorate.test", "node3.quorate.test");
+
+    private final LoopbackNetwork network = new LoopbackNetwork(NAMES.size());
+    private HostsFile hosts;
+    private NodeGroup group;
+
+    /** Each node has its IP address in RaftBind, no RaftAdvertise, and the names in RaftNodes. */
+    @BeforeEach
+    void configure(@TempDir Path folder) {
+        hosts = new HostsFile(folder);
+        for (int i = 0; i < NAMES.size(); i++) {
+            hosts.set(NAMES.get(i), network.places().get(i).inner());
+        }
+        NodeOptions options = NodeOptions.classes().withJvm(hosts.jvmOption()).with("RaftAdvertise", NodeFile.text(""));
+        group = NodeGroup.of(network, options, NAMES, Map.of());
+    }
+
+    @AfterEach
+    void end() {
+        group.close();
+        network.close();
+    }
+
+    @Test
+    void aClusterFormsFromIpAddressesAndAListOfNames() {
+        group.start();
+
+        Keys keys = new Keys(group);
+        keys.write(group.node(0), "key", "1");
+        assertThat(keys.read(group.node(2), "key")).isEqualTo("1");
+        assertThat(group.nodes()).noneMatch(node -> node.said().contains("Dropping Handshake"));
+    }
+
+    @Test
+    void anotherNameOfTheNodeIsRefusedBeforeAnythingIsStored() {
+        ClusterNode node = group.node(0);
+        hosts.set("node1", network.places().get(0).inner());
+        node.file().set("RaftBind", NodeFile.text("node1"));
+
+        node.start();
+
+        assertThat(node.awaitEnd()).isEqualTo(1);
+        assertThat(node.said()).contains("\"" + NAMES.get(0) + ":" + network.raftPort() + "\"");
+        assertThat(node.data()).isEmptyDirectory();
+    }
+
+    @Test
+    @Tag("long")
+    void aNodeNamesThePeerThatSpellsItsAddressDifferently() {
+        ClusterNode named = group.node(0);
+        named.file().set("RaftAdvertise", NodeFile.text(NAMES.get(0)));
+        named.start();
+        group.node(1).start();
+
+        String peer = network.places().get(1).inner() + ":" + network.raftPort();
+        group.await(
+                named + " explains the mismatch",
+                () -> named.said().lines().anyMatch(line -> line.contains(peer) && line.contains("RaftAdvertise")));
+    }
+}
