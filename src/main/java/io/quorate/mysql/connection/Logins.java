@@ -45,6 +45,9 @@ final class Logins {
     /** Bounds the wait for a server that keeps answering, but slowly. */
     private static final Duration MAX_PROGRESS = Duration.ofSeconds(10);
 
+    /** Bounds the time that a login spends in this process, which loads the driver during its first logins. */
+    private static final Duration MAX_OWN_DELAY = Duration.ofMinutes(2);
+
     private final Executor threads =
             new ThreadPoolExecutor(0, Integer.MAX_VALUE, 5, TimeUnit.SECONDS, new SynchronousQueue<>(), task -> {
                 Thread thread = new Thread(task, "mysql-login");
@@ -54,6 +57,18 @@ final class Logins {
 
     /** Oldest first. */
     private final Map<Target, List<Login>> unclaimed = new HashMap<>();
+
+    private final Duration maxProgress;
+    private final Duration maxOwnDelay;
+
+    Logins() {
+        this(MAX_PROGRESS, MAX_OWN_DELAY);
+    }
+
+    Logins(Duration maxProgress, Duration maxOwnDelay) {
+        this.maxProgress = maxProgress;
+        this.maxOwnDelay = maxOwnDelay;
+    }
 
     /** Logins with equal targets are interchangeable. */
     record Target(InstanceKey key, Set<InetAddress> addresses, Accounts.Account account, boolean isEncrypted) {}
@@ -130,15 +145,14 @@ final class Logins {
         CompletableFuture<Boolean> interrupt = new CompletableFuture<>();
         pending.accept(new PendingIo(() -> interrupt.complete(true), silence));
         CompletableFuture<Object> either = CompletableFuture.anyOf(login.result(), interrupt);
-        Deadline end = Deadline.in(timeout.plus(MAX_PROGRESS));
         try {
-            Duration left = timeout;
-            while (!left.isNegative() && !end.isOver() && !isDoneWithin(either, left)) {
-                left = timeout.minus(silence.get());
-            }
+            awaitDone(either, silence, timeout);
             if (login.result().isDone() && !interrupt.isDone()) {
                 return login.result().get();
             }
+        } catch (SocketTimeoutException | SQLException overdue) {
+            release(target, login);
+            throw overdue;
         } catch (ExecutionException e) {
             throw e.getCause() instanceof SQLException sql ? sql : new SQLException(e.getCause());
         } catch (InterruptedException e) {
@@ -147,8 +161,38 @@ final class Logins {
             interrupt.complete(true);
         }
         release(target, login);
-        throw new SocketTimeoutException(
-                "no reply to the login for " + silence.get().toMillis() + " ms");
+        throw new SocketTimeoutException("the login was cancelled before it finished");
+    }
+
+    /**
+     * Time in which the login did not wait for the server was spent in this process, and never makes the server
+     * unreachable.
+     *
+     * @throws SocketTimeoutException if the server is too slow
+     * @throws SQLException if this process is too slow
+     */
+    private void awaitDone(CompletableFuture<?> login, Supplier<Duration> silence, Duration timeout)
+            throws InterruptedException, ExecutionException, SocketTimeoutException, SQLException {
+        Deadline ownEnd = Deadline.in(timeout.plus(maxOwnDelay));
+        Duration spentByServer = Duration.ZERO;
+        Duration left = timeout;
+        while (!isDoneWithin(login, left)) {
+            Duration silent = silence.get();
+            if (!silent.isZero()) {
+                spentByServer = spentByServer.plus(left);
+                if (silent.compareTo(timeout) >= 0) {
+                    throw new SocketTimeoutException("no reply to the login for " + silent.toMillis() + " ms");
+                }
+                if (spentByServer.compareTo(timeout.plus(maxProgress)) >= 0) {
+                    throw new SocketTimeoutException(
+                            "the server replies too slowly to finish a login in " + spentByServer.toMillis() + " ms");
+                }
+            } else if (ownEnd.isOver()) {
+                throw new SQLException("this Quorate node did not finish its part of the login in "
+                        + ownEnd.limit().toSeconds() + " s; check the node's CPU and memory");
+            }
+            left = timeout.minus(silent).plusMillis(1);
+        }
     }
 
     private static boolean isDoneWithin(CompletableFuture<?> future, Duration limit)

@@ -29,6 +29,7 @@ import io.quorate.mysql.probe.ProbeRows;
 import io.quorate.mysql.probe.ProbeScript;
 import io.quorate.mysql.probe.ServerKeyResolver;
 import io.quorate.mysql.probe.ServerProfile;
+import io.quorate.mysql.probe.ServerUptime;
 import io.quorate.mysql.resolve.KnownPeers;
 import io.quorate.mysql.resolve.RegisteredNames;
 import io.quorate.mysql.sql.Calls;
@@ -81,6 +82,7 @@ final class JdbcServerGateway implements ServerGateway {
             KnownPeers peers,
             RegisteredNames registered,
             ConnectLimit connectLimit,
+            ServerUptime uptime,
             Function<Settings.TimeLimits, Limits> limits) {
         this.connectLimit = connectLimit;
         this.switchboard = switchboard;
@@ -90,7 +92,7 @@ final class JdbcServerGateway implements ServerGateway {
         this.registered = registered;
         this.limits = limits;
         this.callLimit = limits.apply(settings.limits()).call();
-        this.script = new ProbeScript(switchboard.key(), settings.probing());
+        this.script = new ProbeScript(switchboard.key(), settings.probing(), uptime);
         String credentialsQuery = settings.probing().queries().getOrDefault(Question.REPLICATION_CREDENTIALS, "");
         this.operations = new ReplicationCommands(script, credentialsQuery);
         this.reader = new InstanceReader(settings.probing(), peers);

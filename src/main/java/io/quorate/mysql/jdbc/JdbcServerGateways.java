@@ -15,6 +15,7 @@ import io.quorate.mysql.connection.ConnectionGuard;
 import io.quorate.mysql.connection.TlsContext;
 import io.quorate.mysql.connection.Watchdog;
 import io.quorate.mysql.jdbc.JdbcServerGateway.Limits;
+import io.quorate.mysql.probe.ServerUptime;
 import io.quorate.mysql.resolve.Addresses;
 import io.quorate.mysql.resolve.HostnameResolver;
 import io.quorate.mysql.resolve.KnownPeers;
@@ -46,6 +47,7 @@ public final class JdbcServerGateways implements ServerGateways {
     private final ConnectionFactory opener;
     private final Watchdog watchdog = new Watchdog();
     private final Map<InstanceKey, ConnectLimit.Lowered> unrestored = new ConcurrentHashMap<>();
+    private final Map<InstanceKey, Long> starts = new ConcurrentHashMap<>();
 
     /** One account for all servers. */
     public JdbcServerGateways(Settings settings, InstantSource clock) {
@@ -178,6 +180,13 @@ public final class JdbcServerGateways implements ServerGateways {
                 limits.apply(settings.limits()).read(),
                 settings.limits().connectionLifetime());
         return new JdbcServerGateway(
-                switchboard, current, accounts, peers, registered, new ConnectLimit(key, unrestored), limits);
+                switchboard,
+                current,
+                accounts,
+                peers,
+                registered,
+                new ConnectLimit(key, unrestored),
+                new ServerUptime(key, starts),
+                limits);
     }
 }

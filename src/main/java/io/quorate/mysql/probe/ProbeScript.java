@@ -15,6 +15,7 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Comparator;
 import java.util.EnumMap;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -51,10 +52,10 @@ public final class ProbeScript {
     private final FailedParts failed = new FailedParts();
     private final Map<ProbeQuery, List<Row>> seldomAnswers = new EnumMap<>(ProbeQuery.class);
     private final BinlogStartReader logStart = new BinlogStartReader();
+    private final ServerUptime uptime;
     private @Nullable ServerProfile profile;
     private Map<ProbeQuery, List<String>> forms = Map.of();
     private long seldomAskedAt;
-    private long uptimeReadAt;
     private long persistedReadAt;
     private int channelAccounts;
     private boolean isTold;
@@ -66,7 +67,12 @@ public final class ProbeScript {
 
     /** @param key for messages */
     public ProbeScript(InstanceKey key, Settings.Probing settings) {
+        this(key, settings, new ServerUptime(key, new HashMap<>()));
+    }
+
+    public ProbeScript(InstanceKey key, Settings.Probing settings, ServerUptime uptime) {
         this.key = key;
+        this.uptime = uptime;
         this.settings = settings;
         this.userQueries = new UserQueries(key, settings.queries());
     }
@@ -89,6 +95,7 @@ public final class ProbeScript {
         failed.clear();
         seldomAnswers.clear();
         logStart.forget();
+        uptime.connectionEnded();
     }
 
     /** Learns the version and what the server has, if not known yet; one round trip. */
@@ -200,7 +207,7 @@ public final class ProbeScript {
                 current.version(),
                 answers,
                 userAnswers,
-                uptime(),
+                uptime.current(),
                 refusesClients || session.isThroughBackDoor(),
                 logStart.read(session, current.version(), answers, blocked),
                 errors(isBinlogBlocked));
@@ -357,9 +364,7 @@ public final class ProbeScript {
         if (answers.containsKey(ProbeQuery.PERSISTED)) {
             persistedReadAt = System.nanoTime();
         }
-        if (answers.containsKey(ProbeQuery.UPTIME)) {
-            uptimeReadAt = System.nanoTime();
-        }
+        answers.getOrDefault(ProbeQuery.UPTIME, List.of()).forEach(row -> uptime.reported(row.numberOrZero("value")));
         countRefusals(answers.getOrDefault(ProbeQuery.REFUSALS, List.of()));
         List<Row> names = answers.get(ProbeQuery.VARIABLE_NAMES);
         if (names != null && !ServerProfile.of(current.version(), names).equals(current)) {
@@ -374,14 +379,5 @@ public final class ProbeScript {
             refusesClients = refusals.isPresent() && now > refusals.getAsLong();
             refusals = OptionalLong.of(now);
         }
-    }
-
-    /** As last told, plus the time since; a restart would have cost the connection. */
-    private Duration uptime() {
-        List<Row> rows = seldomAnswers.getOrDefault(ProbeQuery.UPTIME, List.of());
-        long told = rows.isEmpty() ? 0 : rows.get(0).numberOrZero("value");
-        return rows.isEmpty()
-                ? Duration.ZERO
-                : Duration.ofSeconds(told + (System.nanoTime() - uptimeReadAt) / 1_000_000_000);
     }
 }

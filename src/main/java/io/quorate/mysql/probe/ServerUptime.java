@@ -1,0 +1,57 @@
+package io.quorate.mysql.probe;
+
+import io.quorate.model.InstanceKey;
+import java.time.Duration;
+import java.util.Map;
+import java.util.OptionalLong;
+import java.util.concurrent.TimeUnit;
+
+/**
+ * A server's uptime, protected from steps of the server's clock. The server computes {@code Uptime} from its wall clock,
+ * so only the first value of a connection is used, and this node's monotonic clock continues it: a restart would have
+ * ended the connection. Used by one thread at a time.
+ */
+public final class ServerUptime {
+
+    /** After a step back to before its start, a server prints the negative uptime as a large unsigned number. */
+    private static final long LONGEST_SECONDS = Duration.ofDays(50 * 365).toSeconds();
+
+    private final InstanceKey key;
+    private final Map<InstanceKey, Long> starts;
+    private OptionalLong startedAt = OptionalLong.empty();
+    private boolean hasReconnected;
+
+    /** @param starts the {@link System#nanoTime} at which each server started; shared by all connections, and thread-safe */
+    public ServerUptime(InstanceKey key, Map<InstanceKey, Long> starts) {
+        this.key = key;
+        this.starts = starts;
+    }
+
+    void reported(long seconds) {
+        if (startedAt.isPresent()) {
+            return;
+        }
+        long now = System.nanoTime();
+        long start;
+        if (seconds >= 0 && seconds <= LONGEST_SECONDS) {
+            start = now - TimeUnit.SECONDS.toNanos(seconds);
+        } else {
+            // A lost connection may have been a restart. An additional connection relies on what the others know.
+            start = hasReconnected ? now : starts.getOrDefault(key, now);
+        }
+        startedAt = OptionalLong.of(start);
+        starts.put(key, start);
+    }
+
+    void connectionEnded() {
+        hasReconnected |= startedAt.isPresent();
+        startedAt = OptionalLong.empty();
+    }
+
+    /** In whole seconds; zero when unknown. */
+    Duration current() {
+        return startedAt.isEmpty()
+                ? Duration.ZERO
+                : Duration.ofSeconds(TimeUnit.NANOSECONDS.toSeconds(System.nanoTime() - startedAt.getAsLong()));
+    }
+}

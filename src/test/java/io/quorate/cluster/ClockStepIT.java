@@ -1,0 +1,301 @@
+package io.quorate.cluster;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.within;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.ObjectMapper;
+import io.quorate.sandbox.ReplicationLink;
+import io.quorate.sandbox.Sandbox;
+import io.quorate.sandbox.SandboxHost;
+import io.quorate.sandbox.SandboxServer;
+import io.quorate.sandbox.SandboxTopology;
+import io.quorate.sandbox.ServerDistribution;
+import io.quorate.sandbox.ServerSpec;
+import io.quorate.sandbox.TestServers;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.time.Instant;
+import java.time.temporal.ChronoUnit;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.locks.LockSupport;
+import java.util.function.BooleanSupplier;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+/** Steps of the wall clock of node and server processes. Their monotonic clocks are left alone. */
+class ClockStepIT {
+
+    private static final ObjectMapper JSON = new ObjectMapper();
+    private static final Duration AHEAD = Duration.ofHours(2);
+    private static final Duration BEHIND = Duration.ofHours(-2);
+
+    private final List<FakeClock> clocks = new ArrayList<>();
+    private final List<SandboxServer> servers = new ArrayList<>();
+    private final Path folder;
+
+    private record FakedNetwork(List<Place> places, int httpPort, int raftPort) implements Network {
+        @Override
+        public void close() {}
+    }
+
+    ClockStepIT(@TempDir Path folder) {
+        this.folder = folder;
+    }
+
+    @BeforeEach
+    void requireFakeTime() {
+        assumeTrue(
+                FakeClock.unavailable().isEmpty(), () -> FakeClock.unavailable().orElseThrow());
+    }
+
+    @AfterEach
+    void stopServers() {
+        servers.forEach(SandboxServer::close);
+        clocks.forEach(FakeClock::close);
+    }
+
+    @Test
+    void aStepBackOfTheNodeDoesNotPreventAFailover() {
+        SandboxServer primary = startServers(ServerDistribution.MARIADB_11_4, List.of());
+        FakeClock clock = clock("node");
+        try (NodeGroup group = startNodes(1, clock.prefix())) {
+            ClusterNode node = group.leader();
+            step(group, node, clock, BEHIND);
+            primary.kill();
+
+            assertThat(Instant.parse(
+                            awaitFailover(group, node).path("startedAt").asText()))
+                    .isCloseTo(Instant.now().plus(BEHIND), within(10, ChronoUnit.MINUTES));
+        }
+    }
+
+    @Test
+    void neitherAWrongClockAtTheStartNorAStepEndsADowntime() {
+        SandboxServer primary = startServers(ServerDistribution.MARIADB_11_4, List.of());
+        FakeClock clock = clock("node");
+        try (NodeGroup group = startNodes(3, clock.prefix())) {
+            ClusterNode faked = group.node(0);
+            Instant until = beginDowntime(group, group.leader(), primary);
+
+            faked.kill();
+            clock.set(AHEAD);
+            faked.start();
+            await(
+                    group,
+                    "the restarted node honours the downtime",
+                    () -> get(faked, "instances/" + primary.key() + "/downtime").has("until"));
+            for (Duration offset : List.of(AHEAD, Duration.ZERO, AHEAD.multipliedBy(2))) {
+                step(group, faked, clock, offset);
+                await(group, "the skew is reported", () -> isSkewed(faked, group.node(1), offset.negated()));
+                await(group, "another node reports the skew", () -> isSkewed(group.node(1), faked, offset));
+                assertThat(downtimeEnd(faked, primary)).isCloseTo(until.plus(offset), within(5, ChronoUnit.SECONDS));
+            }
+
+            change(group, faked, "DELETE", "instances/" + primary.key() + "/downtime", "");
+            change(
+                    group,
+                    faked,
+                    "POST",
+                    "raft/transfer/" + get(faked, "nodes").path("self").asText(),
+                    "");
+            awaitReady(group, faked);
+            primary.kill();
+            awaitFailover(group, faked);
+
+            faked.terminate();
+            assertThat(faked.process().exitValue()).isZero();
+        }
+    }
+
+    @Tag("long")
+    @ParameterizedTest
+    @CsvSource({"MARIADB_11_4, -2", "MARIADB_11_4, 2", "MYSQL_8_4, -2", "MYSQL_8_4, 2"})
+    void aStepOfTheServersNeitherCausesNorPreventsAFailover(ServerDistribution distribution, int hours) {
+        FakeClock clock = clock("servers");
+        SandboxServer primary = startServers(distribution, clock.prefix());
+        try (NodeGroup group = startNodes(1, List.of())) {
+            ClusterNode node = group.leader();
+            clock.set(Duration.ofHours(hours));
+            for (SandboxServer server : servers) {
+                await(
+                        group,
+                        "the clock of " + server + " has stepped",
+                        () -> Math.abs(Long.parseLong(server.queryOne("SELECT UNIX_TIMESTAMP()")
+                                                .orElseThrow())
+                                        - Instant.now().plus(clock.offset()).getEpochSecond())
+                                < 600);
+            }
+            primary.execute("CREATE DATABASE after_step");
+            awaitReady(group, node);
+            assertThat(get(node, "recoveries").findValues("uid")).isEmpty();
+
+            primary.kill();
+            awaitFailover(group, node);
+        }
+    }
+
+    private FakeClock clock(String name) {
+        FakeClock clock = new FakeClock(folder.resolve(name));
+        clocks.add(clock);
+        return clock;
+    }
+
+    /** A primary with two replicas; semi-sync makes a recovery ask whether the replicas have restarted. */
+    private SandboxServer startServers(ServerDistribution distribution, List<String> prefix) {
+        Sandbox sandbox = TestServers.sandbox(distribution);
+        SandboxHost host = new SandboxHost(SandboxHost.LOOPBACK.address(), prefix);
+        ServerSpec spec = ServerSpec.of(distribution);
+        SandboxServer primary = sandbox.start(spec.with("loose-rpl-semi-sync-master-enabled=ON"), host);
+        servers.add(primary);
+        for (int i = 0; i < 2; i++) {
+            SandboxServer replica =
+                    sandbox.start(spec.with("read-only=ON", "loose-rpl-semi-sync-slave-enabled=ON"), host);
+            servers.add(replica);
+            replica.replication().follow(primary, ReplicationLink.standard());
+            SandboxTopology.awaitReplicating(replica, Duration.ofMinutes(1));
+        }
+        return primary;
+    }
+
+    /** @param prefix of the command of node 0 */
+    private NodeGroup startNodes(int count, List<String> prefix) {
+        LoopbackNetwork loopback = new LoopbackNetwork(count);
+        List<Place> places = IntStream.range(0, count)
+                .mapToObj(i -> new Place(
+                        loopback.places().get(i).inner(),
+                        loopback.places().get(i).outer(),
+                        i == 0 ? prefix : List.of()))
+                .toList();
+        NodeOptions options = NodeOptions.classes()
+                .withJvm("-Dquorate.rehearsal=false")
+                .with("MySQLTopologyUser", NodeFile.text("quorate"))
+                .with("MySQLTopologyPassword", NodeFile.text("quorate"))
+                .with("MySQLHostnameResolveMethod", NodeFile.text("none"))
+                .with("RecoverMasterClusterFilters", NodeFile.list(List.of("*")))
+                .with("FailureAgreement", NodeFile.text("quorum"))
+                .with("RaftElectionTimeoutMillis", count == 1 ? "1000" : "3000")
+                .with("InstancePollSeconds", "1")
+                .with(
+                        "DiscoverySeeds",
+                        NodeFile.list(
+                                servers.stream().map(s -> s.key().toString()).toList()));
+        NodeGroup group = NodeGroup.of(new FakedNetwork(places, loopback.httpPort(), loopback.raftPort()), options);
+        try {
+            group.start();
+            group.nodes().forEach(node -> awaitReady(group, node));
+            return group;
+        } catch (RuntimeException | AssertionError e) {
+            group.close();
+            throw e;
+        }
+    }
+
+    private void awaitReady(NodeGroup group, ClusterNode node) {
+        for (SandboxServer replica : servers.subList(1, servers.size())) {
+            await(
+                    group,
+                    node + " sees " + replica + " replicate",
+                    () -> get(node, "instances/" + replica.key())
+                            .path("isReplicating")
+                            .asBoolean());
+        }
+        await(
+                group,
+                "the primary would be replaced",
+                () -> why(group.leader()).at("/primary/isRepaired").asBoolean());
+    }
+
+    private void step(NodeGroup group, ClusterNode node, FakeClock clock, Duration offset) {
+        clock.set(offset);
+        await(
+                group,
+                node + " shows the new time",
+                () -> get(node, "instances/" + servers.get(1).key()).findValuesAsText("lastSeen").stream()
+                        .filter(seen -> !seen.equals("null"))
+                        .map(seen -> Duration.between(
+                                Instant.parse(seen), Instant.now().plus(offset)))
+                        .anyMatch(age -> age.abs().toMinutes() < 10));
+    }
+
+    private static boolean isSkewed(ClusterNode observer, ClusterNode subject, Duration expected) {
+        String id = get(subject, "nodes").path("self").asText();
+        return get(observer, "nodes").findParents("clockSkewMillis").stream()
+                .filter(entry -> entry.path("id").asText().equals(id))
+                .map(entry -> entry.path("clockSkewMillis"))
+                .anyMatch(skew -> skew.isNumber() && Math.abs(skew.asLong() - expected.toMillis()) < 2000);
+    }
+
+    private static Instant beginDowntime(NodeGroup group, ClusterNode node, SandboxServer server) {
+        Instant until = Instant.now().plus(Duration.ofHours(1));
+        change(
+                group,
+                node,
+                "PUT",
+                "instances/" + server.key() + "/downtime",
+                "{\"reason\":\"test\",\"until\":\"" + until + "\"}");
+        return until;
+    }
+
+    private static Instant downtimeEnd(ClusterNode node, SandboxServer server) {
+        JsonNode downtime = get(node, "instances/" + server.key() + "/downtime");
+        assertThat(downtime.has("until"))
+                .as("the downtime is active: %s", downtime)
+                .isTrue();
+        return Instant.parse(downtime.path("until").asText());
+    }
+
+    private JsonNode awaitFailover(NodeGroup group, ClusterNode node) {
+        await(
+                group,
+                "a recovery has ended",
+                () -> why(node).at("/lastRecovery/result/isSuccessful").isBoolean());
+        JsonNode recovery = why(node).path("lastRecovery");
+        assertThat(recovery.at("/result/isSuccessful").asBoolean())
+                .as("%s", recovery)
+                .isTrue();
+        assertThat(servers.subList(1, servers.size()))
+                .filteredOn(server -> !server.isSeenReadOnly())
+                .hasSize(1);
+        return recovery;
+    }
+
+    private JsonNode why(ClusterNode node) {
+        return get(node, "clusters/" + servers.get(1).key() + "/why");
+    }
+
+    private static void change(NodeGroup group, ClusterNode node, String method, String path, String body) {
+        await(
+                group,
+                method + " " + path,
+                () -> node.ask(method, "/api/v2/" + path, "Content-Type: application/json\r\n", body)
+                        .filter(answer -> answer.status() < 300)
+                        .isPresent());
+    }
+
+    private static JsonNode get(ClusterNode node, String path) {
+        try {
+            return JSON.readTree(
+                    node.get("/api/v2/" + path).map(PlainHttp.Answer::body).orElse("{}"));
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+    }
+
+    private static void await(NodeGroup group, String what, BooleanSupplier condition) {
+        group.await(what, () -> {
+            LockSupport.parkNanos(Duration.ofMillis(150).toNanos());
+            return condition.getAsBoolean();
+        });
+    }
+}

@@ -1,0 +1,63 @@
+package io.quorate.mysql.probe;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.quorate.model.InstanceKey;
+import io.quorate.mysql.FakeSession;
+import io.quorate.mysql.Settings;
+import io.quorate.mysql.sql.Row;
+import java.sql.SQLException;
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.Map;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+class ServerUptimeTest {
+
+    private static final InstanceKey KEY = new InstanceKey("db1", 3306);
+
+    private static final Duration DAY = Duration.ofDays(1);
+    private static final Duration SLACK = Duration.ofMinutes(10);
+
+    private final Map<InstanceKey, Long> starts = new HashMap<>();
+    private final ServerUptime uptime = new ServerUptime(KEY, starts);
+
+    @ParameterizedTest
+    @ValueSource(longs = {-7200, 7200})
+    void aStepDoesNotChangeTheUptimeOfAConnection(long step) {
+        uptime.reported(DAY.toSeconds());
+        uptime.reported(DAY.toSeconds() + step);
+        assertThat(uptime.current()).isBetween(DAY, DAY.plus(SLACK));
+
+        uptime.connectionEnded();
+        uptime.reported(3);
+        assertThat(uptime.current()).isLessThan(SLACK);
+    }
+
+    @Test
+    void anImpossibleUptimeCountsAsARestartOnlyAfterALostConnection() {
+        uptime.reported(DAY.toSeconds());
+        ServerUptime additional = new ServerUptime(KEY, starts);
+        additional.connectionEnded();
+        additional.reported(Long.MAX_VALUE);
+        assertThat(additional.current()).isBetween(DAY, DAY.plus(SLACK));
+
+        uptime.connectionEnded();
+        uptime.reported(Long.MAX_VALUE);
+        assertThat(uptime.current()).isLessThan(SLACK);
+    }
+
+    /** Servers print a negative uptime as an unsigned number. */
+    @ParameterizedTest
+    @ValueSource(strings = {"18446744073709544416", "-7200", "4294960096"})
+    void aProbeReportsNoImpossibleUptime(String reported) throws SQLException {
+        FakeSession session = FakeSession.of("8.0.31", "server_id")
+                .answers("SELECT @@global.server_id", Row.of("server_id", "7"))
+                .answers("SHOW GLOBAL STATUS LIKE 'Uptime", Row.of("variable_name", "Uptime", "value", reported));
+
+        assertThat(new ProbeScript(KEY, Settings.Probing.DEFAULT).run(session).uptime())
+                .isBetween(Duration.ZERO, SLACK);
+    }
+}
