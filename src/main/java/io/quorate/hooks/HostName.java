@@ -1,8 +1,7 @@
 package io.quorate.hooks;
 
+import io.quorate.dns.LocalHostName;
 import java.io.IOException;
-import java.net.InetAddress;
-import java.net.UnknownHostException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 
@@ -18,11 +17,7 @@ final class HostName {
         try {
             return Files.readString(Path.of("/proc/sys/kernel/hostname")).strip();
         } catch (IOException notLinux) {
-            try {
-                return InetAddress.getLocalHost().getHostName();
-            } catch (UnknownHostException e) {
-                return "localhost";
-            }
+            return LocalHostName.plain().orElse("localhost");
         }
     }
 }

@@ -14,6 +14,7 @@ import io.quorate.config.LoadResult;
 import io.quorate.config.SecurityChecks;
 import io.quorate.config.Surroundings;
 import io.quorate.config.TlsFileChecks;
+import io.quorate.dns.DnsCache;
 import io.quorate.settings.HttpSecurityKeys;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -45,6 +46,7 @@ public final class KvCommand implements Callable<Integer> {
 
     @Override
     public Integer call() throws IOException {
+        DnsCache.shorten();
         Configuration given = valid(load(options.configFiles()));
         List<String> join = options.join(new PeerCheck(given)::isInCluster);
         Path folder = folder();

@@ -9,9 +9,12 @@ import io.quorate.config.Configuration;
 import io.quorate.config.Finding;
 import io.quorate.config.LiveConfiguration;
 import io.quorate.config.LoadResult;
+import io.quorate.config.NodeNames;
 import io.quorate.config.SecurityChecks;
+import io.quorate.config.Surroundings;
 import io.quorate.config.TlsFileChecks;
 import io.quorate.config.UsabilityChecks;
+import io.quorate.dns.DnsCache;
 import io.quorate.settings.BackendKeys;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -51,6 +54,8 @@ public final class ServerCommand implements Callable<Integer> {
 
     @Override
     public Integer call() throws IOException {
+        // The JDK reads the cache settings at its first lookup, which the checks below make.
+        DnsCache.shorten();
         Optional<Configuration> configuration =
                 configFiles.load(spec.commandLine().getErr()).map(this::withFlags);
         if (configuration.isEmpty()) {
@@ -58,7 +63,8 @@ public final class ServerCommand implements Callable<Integer> {
         }
         SecurityChecks.of(configuration.get()).forEach(spec.commandLine().getErr()::println);
         TlsFileChecks.atStart(configuration.get()).forEach(spec.commandLine().getErr()::println);
-        if (!report(UsabilityChecks.of(configuration.get(), Path.of("")))) {
+        if (!report(UsabilityChecks.of(configuration.get(), Path.of("")))
+                || !report(NodeNames.atStart(configuration.get(), Surroundings.ofProcess()))) {
             return 1;
         }
         ListenerCheck.requireFree(configuration.get());

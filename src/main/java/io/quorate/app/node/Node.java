@@ -13,13 +13,13 @@ import io.quorate.config.LiveConfiguration;
 import io.quorate.config.mapping.ToDispatchers;
 import io.quorate.config.mapping.ToJournal;
 import io.quorate.config.mapping.ToRaft;
+import io.quorate.dns.DnsCache;
 import io.quorate.log.Group;
 import io.quorate.raft.actor.AkkaSettings;
 import io.quorate.readmodel.ReadModel;
 import io.quorate.service.port.LocalMember;
 import io.quorate.settings.ProcessKeys;
 import java.net.InetSocketAddress;
-import java.security.Security;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
@@ -53,6 +53,7 @@ public final class Node implements AutoCloseable {
     }
 
     public static Node start(LiveConfiguration live, NodeMode duties) {
+        DnsCache.shorten();
         Configuration configuration = live.current();
         Root.Promises promises = new Root.Promises();
         if (configuration.get(ProcessKeys.DEBUG)) {
@@ -74,9 +75,6 @@ public final class Node implements AutoCloseable {
         if (!ToRaft.isGroup(configuration)) {
             return ConfigFactory.empty();
         }
-        // Names are looked up at each connection, so that a node may move; the JVM must not remember them for long.
-        Security.setProperty("networkaddress.cache.ttl", "5");
-        Security.setProperty("networkaddress.cache.negative.ttl", "1");
         return AkkaSettings.of(ToRaft.settings(configuration));
     }
 
