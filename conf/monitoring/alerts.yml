@@ -90,6 +90,13 @@ groups:
         annotations:
           summary: 'Node {{ $labels.instance }} is down or unhealthy.'
 
+      - alert: QuorateNodeFailsCheck
+        expr: quorate_node_problem{code=~"hooks_cannot_start|probes_stalled|log_output_blocked"} == 1
+        for: 2m
+        labels: {severity: warning}
+        annotations:
+          summary: 'Node {{ $labels.instance }} fails the check {{ $labels.code }}. Its /api/health gives the reason.'
+
       - alert: QuorateRaftMemberDown
         expr: max by (job, member) (quorate_raft_member_up) == 0
         for: 2m

@@ -1,5 +1,7 @@
 package io.quorate.app;
 
+import java.util.Set;
+import io.quorate.app.process.ConsoleOutput;
 import io.quorate.app.command.AccessTokenCommand;
 import io.quorate.app.command.BackupCommand;
 import io.quorate.app.command.CheckConfigCommand;
@@ -46,6 +48,8 @@ import picocli.CommandLine.Command;
         })
 public final class Main implements Runnable {
 
+    private static final Set<String> NODE_COMMANDS = Set.of("server", "http", "kv", "hraftd");
+
     @CommandLine.Spec
     @SuppressWarnings("NullAway.Init") // picocli sets it before run()
     private CommandLine.Model.CommandSpec spec;
@@ -55,7 +59,30 @@ public final class Main implements Runnable {
     /** Exit code 0 for success, 1 for a failure that was told, 2 for a command line that makes no sense. */
     public static void main(String[] arguments) {
         List<String> words = List.of(arguments);
-        System.exit(ServerProgram.isMeant(words) ? LocalCommand.run(words, System.err) : execute(words));
+        startProcessesWithoutHelper();
+        if (startsNode(words)) {
+            ConsoleOutput.decouple();
+        }
+        int status = ServerProgram.isMeant(words) ? LocalCommand.run(words, System.err) : execute(words);
+        ConsoleOutput.drain();
+        System.exit(status);
+    }
+
+    /**
+     * By default the JVM starts each process through the JDK's jspawnhelper, which refuses to work for the running JVM
+     * once a package upgrade has replaced it. The JVM reads the property when it starts its first process.
+     */
+    private static void startProcessesWithoutHelper() {
+        System.getProperties().putIfAbsent("jdk.lang.Process.launchMechanism", "FORK");
+    }
+
+    private static boolean startsNode(List<String> words) {
+        try {
+            return !ServerProgram.isMeant(words)
+                    && LegacyArguments.translated(words).stream().limit(1).anyMatch(NODE_COMMANDS::contains);
+        } catch (IllegalArgumentException reportedByExecute) {
+            return false;
+        }
     }
 
     public static int execute(List<String> words) {

@@ -1,5 +1,9 @@
 package io.quorate.app.command;
 
+import io.quorate.app.process.ConsoleOutput;
+import io.quorate.concurrent.PeriodicTask;
+import java.time.Duration;
+import java.util.concurrent.TimeUnit;
 import io.quorate.app.node.Node;
 import io.quorate.app.process.Signals;
 import java.io.PrintWriter;
@@ -15,6 +19,9 @@ final class NodeProcess {
     /** The status that the JVM uses for {@code -XX:+ExitOnOutOfMemoryError}. */
     private static final int FATAL = 3;
 
+    /** Longer than an orderly shutdown, which can wait for a hung disk without end. The journal survives a halt. */
+    private static final Duration EXIT_LIMIT = Duration.ofSeconds(15);
+
     private final Node node;
     private volatile boolean isStopRequested;
 
@@ -27,6 +34,7 @@ final class NodeProcess {
         NodeProcess process = new NodeProcess(node);
         Thread.setDefaultUncaughtExceptionHandler(NodeProcess::onUncaught);
         Runtime.getRuntime().addShutdownHook(new Thread(() -> process.shutDown(cleanUp), "shutdown"));
+        var unused = node.failure().thenAccept(process::limitExit);
         Signals.on("TERM", process::requestStop);
         Signals.on("INT", process::requestStop);
         return process;
@@ -52,10 +60,26 @@ final class NodeProcess {
     /** Also runs when Akka exits the JVM after a fatal error, whose status must stand. */
     private void shutDown(Runnable cleanUp) {
         boolean isOrderly = isStopRequested;
+        limitExit("the node was told to stop");
         node.close();
         cleanUp.run();
+        ConsoleOutput.drain();
         if (isOrderly) {
             Runtime.getRuntime().halt(0);
+        }
+    }
+
+    private void limitExit(String reason) {
+        var unused = PeriodicTask.onOwnThread("exit-limit")
+                .schedule(() -> halt(reason), EXIT_LIMIT.toMillis(), TimeUnit.MILLISECONDS);
+    }
+
+    private void halt(String reason) {
+        try {
+            System.err.println("quorate: " + reason + " (the shutdown did not finish within " + EXIT_LIMIT.toSeconds() + " s and was cut short)");
+            ConsoleOutput.drain();
+        } finally {
+            Runtime.getRuntime().halt(isStopRequested ? 0 : 1);
         }
     }
 
@@ -66,6 +90,7 @@ final class NodeProcess {
             if (failure instanceof OutOfMemoryError
                     || failure instanceof InternalError
                     || failure instanceof LinkageError) {
+                ConsoleOutput.drain();
                 Runtime.getRuntime().halt(FATAL);
             }
         }

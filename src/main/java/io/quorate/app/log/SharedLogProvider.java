@@ -179,4 +179,9 @@ public final class SharedLogProvider implements LogProvider {
         log.retire();
         return CompletableFuture.completedFuture(null);
     }
+
+    @Override
+    public void report(List<String> problems) {
+        log.report(problems);
+    }
 }

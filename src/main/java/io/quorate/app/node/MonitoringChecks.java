@@ -1,5 +1,7 @@
 package io.quorate.app.node;
 
+import io.quorate.model.nodes.NodesReport;
+import java.util.stream.Collectors;
 import io.quorate.config.LiveConfiguration;
 import io.quorate.model.nodes.HealthProblem;
 import io.quorate.model.nodes.HealthProblem.Code;
@@ -55,5 +57,17 @@ final class MonitoringChecks {
                         .orElseGet(() -> CompletableFuture.completedFuture(null)));
         live.onChange(trial::repeatSoon);
         return trial;
+    }
+
+    static HealthCheck ofClocks(Supplier<NodesReport> nodes) {
+        return () -> Optional.of(nodes.get().nodes().stream()
+                        .filter(NodesReport.Entry::isSkewed)
+                        .map(entry -> entry.node().id() + " by " + entry.clockSkew().orElseThrow().toSeconds() + " s")
+                        .collect(Collectors.joining(", ")))
+                .filter(skewed -> !skewed.isEmpty())
+                .map(skewed -> new HealthProblem(
+                        Code.CLOCK_SKEW,
+                        "the wall clocks of other nodes differ from this node's: " + skewed
+                                + "; check the time synchronization of the hosts"));
     }
 }

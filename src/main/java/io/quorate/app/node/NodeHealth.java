@@ -131,6 +131,6 @@ final class NodeHealth implements HealthMonitor.Host {
 
     @Override
     public boolean isRecovering() {
-        return provider.log().state().recoveries().recoveries().stream().anyMatch(recovery -> recovery.isRunning());
+        return !provider.log().state().recoveries().running().isEmpty();
     }
 }

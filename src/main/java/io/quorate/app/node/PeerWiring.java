@@ -1,5 +1,6 @@
 package io.quorate.app.node;
 
+import io.quorate.app.process.ProcessClock;
 import akka.actor.typed.ActorRef;
 import akka.actor.typed.ActorSystem;
 import akka.actor.typed.DispatcherSelector;
@@ -124,5 +125,12 @@ final class PeerWiring implements Peers.Host {
         }
         provider.handOver();
         return true;
+    }
+
+    @Override
+    public void shiftClock(Duration by) {
+        if (!leadership().isLeader() || provider.log().state().recoveries().running().isEmpty()) {
+            ProcessClock.requestShift(by);
+        }
     }
 }

@@ -188,6 +188,7 @@ final class Watch {
         Executor calls = executor("quorate.ping-io");
         checks.addAll(MonitoringChecks.ofProbes(
                 done -> calls.execute(() -> started.tell(new Supervisors.Echo(done))), wiring));
+        checks.add(MonitoringChecks.ofClocks(wiring.peers()::report));
         LiveReadiness readiness = foresight(surroundings, hooks);
         if (isObserveOnly()) {
             LOG.warn("ObserveOnly is set: this node changes no server, runs no hook and publishes no key");

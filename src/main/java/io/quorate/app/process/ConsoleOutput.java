@@ -13,7 +13,7 @@ public final class ConsoleOutput {
 
     private static final int CAPACITY_BYTES = 1 << 20;
     private static final Duration BLOCKED_AFTER = Duration.ofSeconds(10);
-    private static final Duration DRAIN_LIMIT = Duration.ofSeconds(1);
+    private static final Duration DRAIN_LIMIT = Duration.ofSeconds(3);
 
     private static volatile List<QueuedOutput> queues = List.of();
 

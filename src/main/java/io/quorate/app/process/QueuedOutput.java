@@ -56,9 +56,9 @@ final class QueuedOutput extends OutputStream {
         return isWriting ? Duration.ofNanos(System.nanoTime() - writingSince) : Duration.ZERO;
     }
 
-    /** Waits until all bytes are written, but no longer than the limit. */
+    /** Waits until all bytes are written, but no longer than the limit, which counts from the start of a blocked write. */
     synchronized void drain(Duration limit) throws InterruptedException {
-        long deadline = System.nanoTime() + limit.toNanos();
+        long deadline = System.nanoTime() + limit.minus(blockedFor()).toNanos();
         while ((isWriting || waiting.size() > 0) && deadline - System.nanoTime() > 0) {
             TimeUnit.NANOSECONDS.timedWait(this, deadline - System.nanoTime());
         }

@@ -42,10 +42,6 @@ public final class NodeTable {
 
     private NodeTable() {}
 
-    public static void announce(SharedStore store, Identity node, long appliedIndex) {
-        announce(store, node, appliedIndex, List.of());
-    }
-
     public static void announce(SharedStore store, Identity node, long appliedIndex, List<String> problems) {
         String version = node.version() + (problems.isEmpty() ? "" : FAILING + String.join(",", problems));
         store.update(

@@ -175,7 +175,7 @@ final class BackendLoop implements Runnable {
     }
 
     private void heartbeat() {
-        NodeTable.announce(store, nodes.self(), applied.position().index());
+        nodes.announce(store, applied.position().index());
         nodes.refresh(store);
         if (election.holds(System.nanoTime())) {
             nodes.removeObsolete(store);

@@ -18,12 +18,23 @@ final class NodeRegistry {
     private final Identity self;
     private volatile List<Heartbeat> all = List.of();
 
+    private volatile List<String> problems = List.of();
+
     NodeRegistry(Identity self) {
         this.self = self;
     }
 
     Identity self() {
         return self;
+    }
+
+    /** Sets the codes of the failed health checks that the next heartbeats announce. */
+    void report(List<String> codes) {
+        problems = List.copyOf(codes);
+    }
+
+    void announce(SharedStore store, long appliedIndex) {
+        NodeTable.announce(store, self, appliedIndex, problems);
     }
 
     void refresh(SharedStore store) {

@@ -78,6 +78,8 @@ final class SharedGroup implements Group {
                         node.version(),
                         "token",
                         node.token(),
+                        "problems",
+                        row.problems(),
                         "leader",
                         Boolean.toString(leader.equals(Optional.of(node)))));
     }
@@ -97,13 +99,13 @@ final class SharedGroup implements Group {
                 loop::nextRead, timeout -> new LogUnavailable("the backend database did not answer in time"));
     }
 
-    /** Nodes on one host may have the same name; this node's name always means this node. */
+    /** Nodes on one host may have the same name; this node's name always means this node. A token names one process. */
     @Override
     public CompletionStage<String> transfer(Optional<String> to) {
         Identity self = loop.nodes.self();
         String holder = loop.election.lease().holder();
         Optional<Identity> successor = Stream.concat(Stream.of(self), loop.nodes.active())
-                .filter(node -> to.map(node.name()::equals)
+                .filter(node -> to.map(name -> name.equals(node.name()) || name.equals(node.token()))
                         .orElseGet(() -> !node.token().equals(holder)))
                 .findFirst();
         if (successor.isEmpty() && to.isPresent()) {

@@ -96,6 +96,11 @@ public final class SharedLog implements ReplicatedLog {
         return loop.trouble();
     }
 
+    /** Tells the other nodes the codes of the health checks that this node fails. */
+    public void report(List<String> problems) {
+        loop.nodes.report(problems);
+    }
+
     public Group group() {
         return new SharedGroup(loop);
     }

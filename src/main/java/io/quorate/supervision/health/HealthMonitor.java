@@ -1,5 +1,6 @@
 package io.quorate.supervision.health;
 
+import io.quorate.model.nodes.HealthProblem.Code;
 import io.quorate.log.Group;
 import io.quorate.log.GroupStatus;
 import io.quorate.log.GroupStatus.MemberStatus;
@@ -24,6 +25,9 @@ public final class HealthMonitor {
     public static final Duration TICK = Duration.ofSeconds(1);
 
     private static final Logger LOG = LoggerFactory.getLogger(HealthMonitor.class);
+
+    private static final Set<Code> LOGGED_ELSEWHERE =
+ Set.of(Code.STOPPING, Code.REMOVED, Code.NO_LEADER, Code.PROBES_LATE, Code.CLOCK_SKEW);
 
     /** What the rest of the node provides. No method blocks. */
     public interface Host {
@@ -160,7 +164,8 @@ public final class HealthMonitor {
                         .collect(Collectors.joining(", ")));
     }
 
-    private void logChanges(List<HealthProblem> problems) {
+    private void logChanges(List<HealthProblem> all) {
+        List<HealthProblem> problems = all.stream().filter(problem -> !LOGGED_ELSEWHERE.contains(problem.code())).toList();
         absent(problems, logged).forEach(problem -> LOG.warn("Health check failed: {}", problem.describe()));
         absent(logged, problems)
                 .forEach(problem ->

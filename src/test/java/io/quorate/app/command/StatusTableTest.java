@@ -39,4 +39,18 @@ class StatusTableTest {
                 """));
         assertThat(table).contains("no leader: 2 of 3 voters", "raft recover");
     }
+
+    @Test
+    void listsTheFailedChecksOfEveryMember() throws JsonProcessingException {
+        String table = StatusTable.of(new ObjectMapper().readTree("""
+                {"self": "n1", "leader": "n1", "survivableFailures": 0,
+                 "problems": [{"code": "probes_late", "message": "late"}],
+                 "members": [{"id": "n1", "problems": [{"code": "probes_late", "message": "late"}]},
+                             {"id": "n2", "problems": [{"code": "log_stalled", "message": "a\\nb"}]},
+                             {"id": "n3", "problems": null}]}
+                """));
+        assertThat(table.lines().filter(line -> line.contains(" fails ")))
+                .containsExactly("n1 fails probes_late: late", "n2 fails log_stalled: a\\nb");
+        assertThat(table.strip()).endsWith("survives: 0");
+    }
 }

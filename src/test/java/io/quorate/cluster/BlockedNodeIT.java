@@ -1,0 +1,147 @@
+package io.quorate.cluster;
+
+import static io.quorate.cluster.HealthAnswers.await;
+import static io.quorate.cluster.HealthAnswers.codes;
+import static io.quorate.cluster.HealthAnswers.status;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.quorate.sandbox.ServerDistribution;
+import io.quorate.sandbox.TestServers;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import org.junit.jupiter.api.Assumptions;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Blocked output, a hung disk or a hung hook keeps a node neither from answering, nor from handing over, nor from exiting. */
+class BlockedNodeIT {
+
+    /** Sends all output into a full pipe, and replaces {@code logger} by a program that reads nothing. */
+    private static final String WITH_BLOCKED_OUTPUT = """
+            printf '#!/bin/sh\\nwhile kill -0 $PPID; do sleep 1; done\\n' >logger && chmod +x logger
+            mkfifo pipe && exec 3<>pipe
+            dd if=/dev/zero of=pipe bs=4096 oflag=nonblock 2>/dev/null
+            PATH=$PWD:$PATH exec "$@" >&3 2>&3
+            """;
+
+    private static NodeOptions withBlockedOutput() {
+        List<String> program = new ArrayList<>(List.of("sh", "-c", WITH_BLOCKED_OUTPUT, "sh"));
+        program.addAll(NodeOptions.classes().program());
+        return new NodeOptions(program, Map.of("EnableSyslog", "true", "AuditToSyslog", "true"));
+    }
+
+    @Test
+    void aNodeWithBlockedOutputServesAndExits() {
+        try (Network network = new LoopbackNetwork(1);
+                NodeGroup group = NodeGroup.of(network, withBlockedOutput().with("RaftEnabled", "false"))) {
+            ClusterNode node = group.node(0);
+            node.start();
+            await(group, "the node reports its output", () -> codes(node).contains("log_output_blocked"));
+            assertThat(status(node, "/api/health")).isEqualTo(200);
+
+            node.terminate();
+            assertThat(node.awaitEnd()).isZero();
+        }
+    }
+
+    @Test
+    @Tag("long")
+    void aLeaderWithBlockedOutputAndAHungDiskIsReplacedAndExits() {
+        SmallDisk.freezingUnavailable().ifPresent(Assumptions::abort);
+        try (SmallDisk disk = SmallDisk.mountFreezable(64);
+                Network network = new LoopbackNetwork(3);
+                NodeGroup group = NodeGroup.of(
+                        network,
+                        withBlockedOutput(),
+                        network.places().stream().map(Place::inner).toList(),
+                        Map.of(0, disk.folder().resolve("data")))) {
+            group.start();
+            ClusterNode node = group.node(0);
+            String id = HealthAnswers.json(node, "/api/v2/raft").path("self").asText();
+            await(group, "node 0 leads", () -> {
+                node.ask("POST", "/api/v2/raft/transfer/" + id, "", "");
+                return node.saysItLeads();
+            });
+
+            disk.freeze();
+            try {
+                await(group, "the node fails its health check", () -> status(node, "/api/health") == 500);
+                assertThat(status(node, "/api/raft-health")).isNotEqualTo(200);
+                group.leaderAmong(group.others(node));
+                await(group, "the node exits", () -> hasExited(node));
+            } finally {
+                disk.thaw();
+            }
+            assertThat(node.awaitEnd()).isEqualTo(1);
+        }
+    }
+
+    @Test
+    @Tag("long")
+    void aSingleNodeReportsAHungDiskRecoversAndCanBeStopped() {
+        SmallDisk.freezingUnavailable().ifPresent(Assumptions::abort);
+        try (SmallDisk disk = SmallDisk.mountFreezable(64);
+                Network network = new LoopbackNetwork(1);
+                NodeGroup group = NodeGroup.of(
+                        network,
+                        NodeOptions.classes().with("RaftEnabled", "false"),
+                        List.of(network.places().get(0).inner()),
+                        Map.of(0, disk.folder().resolve("data")))) {
+            ClusterNode node = group.node(0);
+            node.start();
+            group.leader();
+            try {
+                disk.freeze();
+                await(group, "the node reports its disk", () -> codes(node).contains("journal_unwritable"));
+                assertThat(status(node, "/api/health")).isEqualTo(500);
+                disk.thaw();
+                await(group, "the node is healthy again", () -> status(node, "/api/health") == 200);
+
+                disk.freeze();
+                node.process().toHandle().destroy();
+                await(group, "the node exits", () -> hasExited(node));
+            } finally {
+                disk.thaw();
+            }
+        }
+    }
+
+    @Test
+    @Tag("long")
+    void aHungHookKeepsNeitherTheLeadershipNorTheProcess(@TempDir Path folder) throws IOException {
+        Path started = folder.resolve("started");
+        String hook = "if mkdir " + started + "; then while [ -d " + started + " ]; do sleep 1; done; fi";
+        NodeOptions options = NodeOptions.classes()
+                .with("PreFailoverProcesses", NodeFile.list(List.of(hook)))
+                .with("HookTimeoutSeconds", "3600");
+        try (MonitoredCluster cluster = new MonitoredCluster(
+                TestServers.topology(ServerDistribution.MYSQL_8_0), "quorate-multi-dc.conf.json", options)) {
+            cluster.start(ClusterNode::start);
+            ClusterNode leader = cluster.group().node(0);
+            cluster.servers().primary().kill();
+            cluster.await("the hook runs", () -> Files.exists(started));
+            assertThat(status(leader, "/api/health")).isEqualTo(200);
+
+            leader.terminate();
+            assertThat(leader.awaitEnd()).isZero();
+            cluster.await("another node completes the failover", () -> cluster.get(1, "recoveries")
+                    .findValuesAsText("isSuccessful")
+                    .contains("true"));
+        }
+    }
+
+    /** The kernel keeps a thread that waits for a frozen file system, so until the thaw the process is a zombie. */
+    private static boolean hasExited(ClusterNode node) {
+        try {
+            return Files.readString(Path.of("/proc/" + node.process().pid() + "/status"))
+                    .contains("State:\tZ");
+        } catch (IOException gone) {
+            return true;
+        }
+    }
+}

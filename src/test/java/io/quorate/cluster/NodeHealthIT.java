@@ -1,0 +1,139 @@
+package io.quorate.cluster;
+
+import static io.quorate.cluster.HealthAnswers.await;
+import static io.quorate.cluster.HealthAnswers.codes;
+import static io.quorate.cluster.HealthAnswers.json;
+import static io.quorate.cluster.HealthAnswers.nodes;
+import static io.quorate.cluster.HealthAnswers.status;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.quorate.sandbox.SandboxServer;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+
+/** A leader that cannot start hooks reports that, and transfers leadership only to a node that can. */
+class NodeHealthIT {
+
+    private static final String CODE = "hooks_cannot_start";
+    private static final NodeOptions OPTIONS = NodeOptions.classes().with("PreFailoverProcesses", "[\"true\"]");
+
+    /** Longer than a leader waits before a transfer. */
+    private static final Duration OBSERVED = Duration.ofSeconds(6);
+
+    @Test
+    void underRaft() throws IOException, InterruptedException {
+        try (Network network = new LoopbackNetwork(3);
+                NodeGroup group = NodeGroup.of(network, OPTIONS)) {
+            installShells(group);
+            group.start();
+            ClusterNode first = group.leader();
+            await(group, "one failure is survivable", () -> nodes(first).path("survivableFailures").asInt() == 1);
+
+            ClusterNode second = leavesForAnAbleNode(group, first);
+            assertThat(status(first, "/api/raft-health")).isEqualTo(200);
+            assertThat(json(second, "/api/v2/raft").path("members").findValuesAsText("code")).contains(CODE);
+
+            ClusterNode third = group.others(first, second).get(0);
+            third.kill();
+            await(group, "no failure is survivable", () -> nodes(second).path("survivableFailures").asInt(-1) == 0);
+            staysWithoutAnAbleNode(group, second, first);
+        }
+    }
+
+    @Test
+    @Tag("long")
+    void aPreferredNodeTakesLeadershipBackOnlyWhenItPasses() throws IOException, InterruptedException {
+        try (Network network = new LoopbackNetwork(3);
+                NodeGroup group = NodeGroup.of(network, OPTIONS)) {
+            installShells(group);
+            group.start();
+            ClusterNode first = group.leader();
+            String id = json(first, "/api/v2/raft").path("self").asText();
+            await(group, "the leader is preferred", () -> first.ask("POST", "/api/v2/raft/members/" + id + "/priority/100", "", "")
+                    .filter(PlainHttp.Answer::isOk)
+                    .isPresent());
+
+            leavesForAnAbleNode(group, first);
+            long term = group.term();
+            TimeUnit.SECONDS.sleep(30);
+            group.assertUndisturbedSince(term);
+
+            installShell(first);
+            await(group, "the preferred node leads again", first::saysItLeads);
+        }
+    }
+
+    @Test
+    @Tag("long")
+    void onASharedBackend() throws IOException, InterruptedException {
+        SandboxServer backend = SharedNodes.durableServer();
+        try (Network network = new LoopbackNetwork(2);
+                NodeGroup group = SharedNodes.on(
+                        backend, network, OPTIONS.with("ProcessesShellCommand", NodeFile.text("./sh")))) {
+            for (ClusterNode node : group.nodes()) {
+                installShell(node);
+            }
+            SharedNodes.start(group);
+            ClusterNode first = group.leader();
+            await(group, "one failure is survivable", () -> nodes(first).path("survivableFailures").asInt() == 1);
+
+            ClusterNode second = leavesForAnAbleNode(group, first);
+            assertThat(nodes(second).path("survivableFailures").asInt(-1)).isZero();
+            assertThat(json(second, "/api/health").findValuesAsText("AppVersion")).noneMatch(text -> text.contains(CODE));
+            staysWithoutAnAbleNode(group, second, first);
+        } finally {
+            backend.stop();
+        }
+    }
+
+    private static ClusterNode leavesForAnAbleNode(NodeGroup group, ClusterNode leader) throws IOException {
+        removeShell(group, leader);
+        assertThat(status(leader, "/api/health")).isEqualTo(200);
+        assertThat(json(leader, "/api/health").at("/Details/Problems").findValuesAsText("Code")).contains(CODE);
+        assertThat(leader.get("/metrics").orElseThrow().body())
+                .containsPattern("quorate_node_problem\\{code=\"" + CODE + "\",?} 1");
+        ClusterNode successor = group.leaderAmong(group.others(leader));
+        await(group, "the new leader knows why", () -> nodes(successor).path("unable").findValuesAsText("code").contains(CODE));
+        return successor;
+    }
+
+    private static void staysWithoutAnAbleNode(NodeGroup group, ClusterNode leader, ClusterNode unable)
+            throws IOException, InterruptedException {
+        removeShell(group, leader);
+        TimeUnit.SECONDS.sleep(OBSERVED.toSeconds());
+        assertThat(leader.said()).doesNotContain("Transferring leadership");
+        assertThat(nodes(leader).path("canFailOver").asBoolean(true)).isFalse();
+
+        installShell(unable);
+        await(group, "the repaired node leads", unable::saysItLeads);
+        assertThat(codes(unable)).doesNotContain(CODE);
+    }
+
+    private static void installShells(NodeGroup group) throws IOException {
+        for (ClusterNode node : group.nodes()) {
+            node.file().set("ProcessesShellCommand", NodeFile.text(shell(node).toString()));
+            installShell(node);
+        }
+    }
+
+    /** In the node's working directory. */
+    private static Path shell(ClusterNode node) {
+        return node.file().path().resolveSibling("sh");
+    }
+
+    private static void installShell(ClusterNode node) throws IOException {
+        Files.createSymbolicLink(shell(node), Path.of("/bin/sh"));
+    }
+
+    /** The reload only saves the wait for the next regular check. */
+    private static void removeShell(NodeGroup group, ClusterNode node) throws IOException {
+        Files.delete(shell(node));
+        node.get("/api/reload-configuration");
+        await(group, node + " reports its shell", () -> codes(node).contains(CODE));
+    }
+}

@@ -1,0 +1,99 @@
+package io.quorate.cluster;
+
+import static io.quorate.cluster.HealthAnswers.await;
+import static io.quorate.cluster.HealthAnswers.codes;
+import static io.quorate.cluster.HealthAnswers.json;
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.quorate.sandbox.SandboxTopology;
+import io.quorate.sandbox.ServerDistribution;
+import io.quorate.sandbox.TestServers;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.function.BiConsumer;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** A package upgrade replaces the Java runtime under a running node. The node runs on a copy of the tests' runtime. */
+class ReplacedRuntimeIT {
+
+    @TempDir
+    Path folder;
+
+    @Test
+    void hooksStillRun() throws IOException {
+        afterAnUpgrade(List.of(), (group, servers) -> {
+            servers.primary().kill();
+            await(group, "the hooks of the failover ran", () -> Files.exists(folder.resolve("failed-over")));
+            assertThat(codes(group.node(0))).doesNotContain("hooks_cannot_start");
+        });
+    }
+
+    @Test
+    @Tag("long")
+    void aNodeThatCannotStartProcessesIsNotReady() throws IOException {
+        afterAnUpgrade(List.of("-Djdk.lang.Process.launchMechanism=POSIX_SPAWN"), (group, servers) -> {
+            ClusterNode node = group.node(0);
+            await(group, "the node reports its hooks", () -> codes(node).contains("hooks_cannot_start"));
+            assertThat(json(node, "/api/v2/readiness").at("/clusters/0/state").asText()).isEqualTo("not_ready");
+            assertThat(HealthAnswers.status(node, "/api/health")).isEqualTo(200);
+        });
+    }
+
+    private void afterAnUpgrade(List<String> jvmOptions, BiConsumer<NodeGroup, SandboxTopology> then)
+            throws IOException {
+        Path runtime = copyOfRuntime();
+        List<String> program = new ArrayList<>(NodeOptions.classes().program());
+        program.set(0, runtime.resolve("bin/java").toString());
+        program.addAll(1, jvmOptions);
+        try (SandboxTopology servers = TestServers.topology(ServerDistribution.MYSQL_8_0).replicas(1).start();
+                Network network = new LoopbackNetwork(1);
+                NodeGroup group = NodeGroup.of(network, new NodeOptions(program, settings(servers)))) {
+            ClusterNode node = group.node(0);
+            node.start();
+            await(group, "the cluster is ready", () -> json(node, "/api/v2/readiness").path("isReady").asBoolean());
+            upgrade(runtime.resolve("lib/jspawnhelper"));
+            then.accept(group, servers);
+        }
+    }
+
+    private Map<String, String> settings(SandboxTopology servers) {
+        return Map.of(
+                "RaftEnabled", "false",
+                "MySQLTopologyUser", NodeFile.text("quorate"),
+                "MySQLTopologyPassword", NodeFile.text("quorate"),
+                "MySQLHostnameResolveMethod", NodeFile.text("none"),
+                "DiscoverySeeds", NodeFile.list(servers.servers().stream().map(server -> server.key().toString()).toList()),
+                "RecoverMasterClusterFilters", NodeFile.list(List.of("*")),
+                "PreFailoverProcesses", NodeFile.list(List.of("true")),
+                "PostFailoverProcesses", NodeFile.list(List.of("touch " + folder.resolve("failed-over"))));
+    }
+
+    private Path copyOfRuntime() throws IOException {
+        Path copy = Files.createDirectory(folder.resolve("runtime"));
+        for (String part : List.of("bin", "conf", "lib")) {
+            Commands.run("cp", "-aH", Path.of(System.getProperty("java.home"), part).toString(), copy.toString());
+        }
+        return copy;
+    }
+
+    /**
+     * The JDK starts processes through this helper, which refuses a JVM of another version. Gives the helper another
+     * version; one that does not check it is removed, as by an upgrade into a new directory.
+     */
+    private static void upgrade(Path helper) throws IOException {
+        String version = Runtime.version().toString();
+        String old = Files.readString(helper, ISO_8859_1);
+        Files.delete(helper);
+        if (old.contains(version)) {
+            Files.writeString(helper, old.replace(version, "9" + version.substring(1)), ISO_8859_1);
+            assertThat(helper.toFile().setExecutable(true)).isTrue();
+        }
+    }
+}

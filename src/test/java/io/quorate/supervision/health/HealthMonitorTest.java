@@ -1,0 +1,202 @@
+package io.quorate.supervision.health;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.quorate.log.FakeGroup;
+import io.quorate.log.GroupStatus.MemberStatus;
+import io.quorate.model.nodes.HealthProblem;
+import io.quorate.model.nodes.HealthProblem.Code;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
+
+/** The node n1 leads n2 and n3. */
+class HealthMonitorTest implements HealthMonitor.Host, MemberReports {
+
+    private static final int LONG = 300;
+
+    private final FakeGroup group = FakeGroup.ofThree().ledBy("n1");
+    private final Map<String, Report> reports = new HashMap<>();
+    private Optional<HealthProblem> own = Optional.empty();
+    private boolean isRecovering;
+    private final HealthMonitor monitor = new HealthMonitor(this, group, this, List.of(() -> own));
+
+    @BeforeEach
+    void allPass() {
+        setActive("n3", true);
+        reports("n2");
+        reports("n3");
+    }
+
+    @ParameterizedTest
+    @EnumSource(names = {"JOURNAL_UNWRITABLE", "LOG_STALLED", "HOOKS_CANNOT_START", "PROBES_STALLED"})
+    void anUnableLeaderTransfersToANodeThatPasses(Code code) {
+        fail(code);
+        reports("n2", Code.HOOKS_CANNOT_START);
+        tick(HandOverPolicy.UNABLE_TICKS);
+        assertThat(group.asked).containsExactly("transfer to n3");
+    }
+
+    @ParameterizedTest
+    @EnumSource(names = {"PROBES_LATE", "LOG_OUTPUT_BLOCKED", "CLOCK_SKEW"})
+    void aWarningIsOnlyReported(Code code) {
+        fail(code);
+        tick(LONG);
+        assertThat(codes()).containsExactly(code);
+        assertThat(monitor.problems()).noneMatch(HealthProblem::preventsRequests);
+        assertThat(group.asked).isEmpty();
+    }
+
+    @Test
+    void staysIfNoOtherNodePasses() {
+        fail(Code.HOOKS_CANNOT_START);
+        reports("n2", Code.HOOKS_CANNOT_START);
+        kill("n3");
+        tick(LONG);
+        assertThat(group.asked).isEmpty();
+        assertThat(monitor.health().canFailOver()).isFalse();
+    }
+
+    @Test
+    void aFailedTransferIsRepeatedWithTheNextNode() {
+        group.failWith(new IllegalStateException("refused"));
+        fail(Code.PROBES_STALLED);
+        tick(HandOverPolicy.UNABLE_TICKS + HandOverPolicy.RETRY_TICKS);
+        assertThat(group.asked).containsExactly("transfer to n2", "transfer to n3");
+    }
+
+    @Test
+    void aRecoveryDelaysTheTransferOnlyBriefly() {
+        isRecovering = true;
+        fail(Code.HOOKS_CANNOT_START);
+        tick(HandOverPolicy.RECOVERY_TICKS - 1);
+        assertThat(group.asked).isEmpty();
+        tick(1);
+        assertThat(group.asked).hasSize(1);
+    }
+
+    @Test
+    void aDeadMemberCausesNoTransferWhileItLeavesOrReturns() {
+        tick(1);
+        assertThat(monitor.health().survivableFailures()).isEqualTo(1);
+        kill("n3");
+        tick(MemberChecks.UNREACHABLE_TICKS + 10);
+        reports("n2", Code.MEMBER_UNREACHABLE);
+        tick(LONG);
+        assertThat(codes()).containsExactly(Code.MEMBER_UNREACHABLE);
+        assertThat(monitor.health().survivableFailures()).isZero();
+        assertThat(monitor.health().canFailOver()).isTrue();
+
+        reports("n2");
+        tick(10);
+        allPass();
+        tick(LONG);
+        assertThat(codes()).isEmpty();
+        assertThat(group.asked).isEmpty();
+    }
+
+    @Test
+    void aLeaderThatAloneMissesAMemberTransfersOutsideARecovery() {
+        kill("n3");
+        isRecovering = true;
+        tick(LONG);
+        assertThat(group.asked).isEmpty();
+        isRecovering = false;
+        tick(HandOverPolicy.DISCONNECTED_TICKS);
+        assertThat(group.asked).containsExactly("transfer to n2");
+    }
+
+    @Test
+    void anOlderNodeSucceedsOnlyAnUnableLeader() {
+        reports.put("n2", new Report(true, Optional.empty()));
+        kill("n3");
+        tick(LONG);
+        assertThat(group.asked).isEmpty();
+        fail(Code.HOOKS_CANNOT_START);
+        tick(HandOverPolicy.UNABLE_TICKS);
+        assertThat(group.asked).containsExactly("transfer to n2");
+    }
+
+    @Test
+    void aFollowerTransfersNothing() {
+        group.ledBy("n2");
+        fail(Code.HOOKS_CANNOT_START);
+        tick(LONG);
+        assertThat(group.asked).isEmpty();
+    }
+
+    @Test
+    void withoutALeaderNoFailoverIsPossible() {
+        group.ledByNobody();
+        tick(MemberChecks.LEADERLESS_TICKS);
+        assertThat(codes()).containsExactly(Code.NO_LEADER);
+        assertThat(monitor.health().canFailOver()).isFalse();
+    }
+
+    @Test
+    void aNodeWithoutHooksStillCountsForTheQuorum() {
+        reports("n3", Code.HOOKS_CANNOT_START);
+        assertThat(monitor.health().survivableFailures()).isEqualTo(1);
+        reports("n2", Code.HOOKS_CANNOT_START);
+        assertThat(monitor.health().survivableFailures()).isZero();
+        reports("n2");
+        reports("n3", Code.LOG_STALLED);
+        assertThat(monitor.health().survivableFailures()).isZero();
+    }
+
+    private void fail(Code code) {
+        own = Optional.of(new HealthProblem(code, "why"));
+    }
+
+    private void reports(String id, Code... codes) {
+        reports.put(id, new Report(true, Optional.of(Stream.of(codes).map(code -> new HealthProblem(code, "")).toList())));
+    }
+
+    private void kill(String id) {
+        reports.remove(id);
+        setActive(id, false);
+    }
+
+    private void setActive(String id, boolean isActive) {
+        group.put(id, id + ":10008", "http://" + id, isActive);
+    }
+
+    private void tick(int times) {
+        for (int i = 0; i < times; i++) {
+            monitor.tick();
+        }
+    }
+
+    private List<Code> codes() {
+        return monitor.problems().stream().map(HealthProblem::code).toList();
+    }
+
+    @Override
+    public String token() {
+        return "token";
+    }
+
+    @Override
+    public Optional<HealthProblem> failure() {
+        return Optional.empty();
+    }
+
+    @Override
+    public boolean isRecovering() {
+        return isRecovering;
+    }
+
+    @Override
+    public void exchange(List<HealthProblem> problems, List<MemberStatus> others, boolean isUrgent) {}
+
+    @Override
+    public Report of(MemberStatus other) {
+        return reports.getOrDefault(other.id(), Report.NONE);
+    }
+}
