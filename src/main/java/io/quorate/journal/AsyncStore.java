@@ -124,8 +124,7 @@ final class AsyncStore {
     /** Commits a write that changes nothing, to see whether the next one could be. */
     CompletionStage<Void> check() {
         return writer.submit(() -> {
-            opened().requireInPlace();
-            store.write(Schema::touch);
+            opened().check();
             return null;
         });
     }

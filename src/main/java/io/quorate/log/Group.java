@@ -1,5 +1,6 @@
 package io.quorate.log;
 
+import java.util.Set;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletionStage;
@@ -52,6 +53,9 @@ public interface Group {
 
     /** Hands leadership to that node, or to the most advanced one; completes with the new leader's id. */
     CompletionStage<String> transfer(Optional<String> to);
+
+    /** Names the nodes that this node, as the leader, does not choose by itself as its successor. Replaces the last set. */
+    default void avoid(Set<String> ids) {}
 
     /** Takes a snapshot of this node's state now; completes with its index. */
     CompletionStage<Long> snapshot();

@@ -20,6 +20,7 @@ import java.util.Optional;
  * @param pendingProposals appended on this leader, and not yet applied or not yet on its own disk
  * @param disk how fast this node appends to the log; empty where that is not measured
  * @param removed that this node was removed from its group, one sentence with the remedy; empty for a member
+ * @param notReady why the Raft cluster cannot count on this node yet; empty for a leader and a voter that has caught up
  */
 public record GroupStatus(
         Optional<String> groupId,
@@ -41,7 +42,17 @@ public record GroupStatus(
         Optional<Duration> lastContact,
         int pendingProposals,
         Optional<Disk> disk,
-        Optional<String> removed) {
+        Optional<String> removed,
+        Optional<String> notReady) {
+
+    /** For a node that has nothing to catch up with. */
+    public GroupStatus(Optional<String> groupId, String self, String role, long term, Optional<String> leader,
+        Optional<String> leaderUri, boolean healthy, List<MemberStatus> members, long configurationIndex, long firstIndex,
+        long lastIndex, long lastTerm, long commitIndex, long appliedIndex, long snapshotIndex, long snapshotTerm,
+        Optional<Duration> lastContact, int pendingProposals, Optional<Disk> disk, Optional<String> removed) {
+        this(groupId, self, role, term, leader, leaderUri, healthy, members, configurationIndex, firstIndex, lastIndex,
+            lastTerm, commitIndex, appliedIndex, snapshotIndex, snapshotTerm, lastContact, pendingProposals, disk, removed, Optional.empty());
+    }
 
     public GroupStatus {
         members = List.copyOf(members);

@@ -89,7 +89,8 @@ final class StatusReport {
                         node.disk().last(),
                         node.disk().slowAppends(),
                         node.disk().slowest())),
-                node.removed());
+                node.removed(),
+ state.whyNotReady());
     }
 
     private String roleName() {

@@ -60,6 +60,9 @@ class ReplacedRuntimeIT {
             await(group, "the cluster is ready", () -> json(node, "/api/v2/readiness").path("isReady").asBoolean());
             upgrade(runtime.resolve("lib/jspawnhelper"));
             then.accept(group, servers);
+        } finally {
+            // JUnit would warn of each symbolic link in the copy.
+            Commands.run("rm", "-rf", runtime.toString());
         }
     }
 

@@ -50,6 +50,15 @@ class JournalCheckTest {
     }
 
     @Test
+    void everyCheckWritesToTheDisk() throws Exception {
+        Path writeAheadLog = Path.of(file() + "-wal");
+        check();
+        long before = Files.size(writeAheadLog);
+        check();
+        assertThat(Files.size(writeAheadLog)).isGreaterThan(before);
+    }
+
+    @Test
     void aDeletedFileIsNoticedThoughItCouldStillBeWritten() throws Exception {
         check();
         Files.delete(file());

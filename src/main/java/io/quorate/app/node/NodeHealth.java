@@ -116,7 +116,14 @@ final class NodeHealth implements HealthMonitor.Host {
     public Optional<HealthProblem> failure() {
         return Optional.ofNullable(stopping.getNow(null))
                 .map(reason -> new HealthProblem(Code.STOPPING, reason))
-                .or(() -> provider.trouble().map(this::ofLog));
+                .or(() -> provider.trouble().map(this::ofLog))
+                .or(this::catchingUp);
+    }
+
+    /** Without a leader there is nothing to catch up with, and the problem is the missing leader. */
+    private Optional<HealthProblem> catchingUp() {
+        GroupStatus status = provider.group().status();
+        return status.notReady().filter(reason -> status.healthy()).map(reason -> new HealthProblem(Code.CATCHING_UP, reason));
     }
 
     private HealthProblem ofLog(String trouble) {

@@ -283,13 +283,22 @@ public final class SqliteStore implements JournalStore {
                 : new JournalException("The journal in " + name + " failed at " + doing + ": " + e.getMessage(), e);
     }
 
-    /** An open file can be written after somebody deleted it, until the process ends. */
+    /** SQLite skips an UPDATE that changes no byte, but writes and syncs the header whenever a field of it is set. */
     @Override
-    public void requireInPlace() {
+    public void check() {
+        requireInPlace();
+        write(session -> {
+            session.execute("PRAGMA user_version = " + Integer.parseInt(session.text("PRAGMA user_version")));
+            return true;
+        });
+    }
+
+    /** An open file can be written after somebody deleted it, until the process ends. */
+    private void requireInPlace() {
         if (Files.notExists(sqlite.file())) {
             throw new JournalException("The journal in " + name
                     + " was deleted or moved while it is in use: what is written to it now is lost. Start this node"
-                    + " again without it: the other nodes rebuild it.");
+                    + " again without it: the other nodes rebuild it, and a single node restores its backup.");
         }
     }
 

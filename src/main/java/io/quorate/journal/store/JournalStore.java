@@ -52,8 +52,10 @@ public interface JournalStore {
     /** Called while nothing is being written: notices and mends idle connections that were lost. */
     default void keepAlive() {}
 
-    /** Throws when the open database is no longer where it was opened, so that what is written would be lost. */
-    default void requireInPlace() {}
+    /** Commits a write that changes nothing. Throws if that fails, or if what is written would be lost. */
+    default void check() {
+        write(Schema::touch);
+    }
 
     /** Called after much was deleted: gives space back. */
     default void tidy() {}

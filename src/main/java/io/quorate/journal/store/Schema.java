@@ -52,7 +52,7 @@ public final class Schema {
         }
     }
 
-    /** Writes what is there already; on SQLite this reaches the disk, on MySQL it takes the row's lock and commits. */
+    /** Writes what is there already. MySQL takes the row's lock and commits. */
     public static boolean touch(Session session) throws SQLException {
         return session.prepare("UPDATE journal_schema_version SET created_at = created_at WHERE version = " + VERSION)
                         .executeUpdate()

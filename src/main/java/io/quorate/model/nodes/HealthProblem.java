@@ -27,6 +27,7 @@ public record HealthProblem(Code code, String message) {
         REMOVED(Impact.REQUESTS),
         JOURNAL_UNWRITABLE(Impact.REQUESTS),
         LOG_STALLED(Impact.REQUESTS),
+        CATCHING_UP(Impact.REQUESTS),
         HOOKS_CANNOT_START(Impact.FAILOVER),
         PROBES_STALLED(Impact.FAILOVER),
         NO_LEADER(Impact.NONE),

@@ -1,5 +1,6 @@
 package io.quorate.raft.actor;
 
+import java.util.Set;
 import akka.actor.typed.ActorRef;
 import akka.actor.typed.Behavior;
 import akka.actor.typed.DispatcherSelector;
@@ -193,6 +194,11 @@ public final class RaftNode<S> {
     /** Hands over if it leads, and does not stand for election for that long. */
     public void abstain(Duration time) {
         replica.ifPresent(ref -> ref.tell(new Replica.Abstain(time)));
+    }
+
+    /** These nodes get leadership from this one only on request, or if no other node can take it. */
+    public void avoid(Set<NodeId> nodes) {
+        replica.ifPresent(ref -> ref.tell(new Replica.Avoid(nodes)));
     }
 
     /** Calls the listener after each run of entries with the state; on a thread of the node. */

@@ -27,7 +27,7 @@ public final class HealthMonitor {
     private static final Logger LOG = LoggerFactory.getLogger(HealthMonitor.class);
 
     private static final Set<Code> LOGGED_ELSEWHERE =
- Set.of(Code.STOPPING, Code.REMOVED, Code.NO_LEADER, Code.PROBES_LATE, Code.CLOCK_SKEW);
+ Set.of(Code.STOPPING, Code.REMOVED, Code.CATCHING_UP, Code.NO_LEADER, Code.PROBES_LATE, Code.CLOCK_SKEW);
 
     /** What the rest of the node provides. No method blocks. */
     public interface Host {
@@ -142,8 +142,10 @@ public final class HealthMonitor {
                         || (isConnected && HandOverPolicy.isDisconnected(member.knownProblems())))
                 .map(MemberHealth::id)
                 .collect(Collectors.toSet());
-        if (!failing.equals(avoided)) {
+        // Repeated, because a log that is still starting ignores it.
+        if (!failing.isEmpty() || !avoided.isEmpty()) {
             avoided = failing;
+            group.avoid(failing);
         }
     }
 

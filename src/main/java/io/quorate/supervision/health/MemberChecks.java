@@ -35,7 +35,8 @@ final class MemberChecks {
             problems.add(new HealthProblem(
                     Code.NO_LEADER,
                     "this node is not in contact with a leader; check "
-                            + (isRaft ? "the other nodes and the network" : "the backend database")));
+                            + (isRaft ? "the other nodes and the network" : "the backend database")
+ + status.notReady().map(reason -> "; " + reason).orElse("")));
         }
         List<String> unreachable = isRaft ? unreachable(others) : List.of();
         if (!unreachable.isEmpty()) {

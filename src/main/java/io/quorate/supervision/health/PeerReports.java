@@ -57,7 +57,7 @@ public final class PeerReports implements MemberReports {
         latest.keySet().retainAll(ids);
         boolean isDue = ticks++ % INTERVAL_TICKS == 0 || isUrgent;
         for (MemberStatus other : others) {
-            if (isDue || (other.active() && !of(other).answers())) {
+            if (isDue || (other.active() && mayHaveRecovered(of(other)))) {
                 request(other.id());
             }
         }
@@ -66,6 +66,10 @@ public final class PeerReports implements MemberReports {
     @Override
     public Report of(MemberStatus other) {
         return latest.getOrDefault(other.id(), Report.NONE);
+    }
+
+    private static boolean mayHaveRecovered(Report report) {
+        return !report.answers() || report.problems().orElse(List.of()).stream().anyMatch(HealthProblem::preventsRequests);
     }
 
     private void request(String node) {
