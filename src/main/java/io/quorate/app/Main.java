@@ -1,7 +1,5 @@
 package io.quorate.app;
 
-import java.util.Set;
-import io.quorate.app.process.ConsoleOutput;
 import io.quorate.app.command.AccessTokenCommand;
 import io.quorate.app.command.BackupCommand;
 import io.quorate.app.command.CheckConfigCommand;
@@ -14,11 +12,14 @@ import io.quorate.app.command.RaftCommand;
 import io.quorate.app.command.RestoreCommand;
 import io.quorate.app.command.ServerCommand;
 import io.quorate.app.command.WarmUpCommand;
+import io.quorate.app.process.ConsoleOutput;
 import io.quorate.app.process.ErrorText;
 import io.quorate.app.process.Version;
 import io.quorate.cli.ServerProgram;
+import io.quorate.dns.DnsCache;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
 
@@ -58,6 +59,7 @@ public final class Main implements Runnable {
 
     /** Exit code 0 for success, 1 for a failure that was told, 2 for a command line that makes no sense. */
     public static void main(String[] arguments) {
+        DnsCache.shorten();
         List<String> words = List.of(arguments);
         startProcessesWithoutHelper();
         if (startsNode(words)) {

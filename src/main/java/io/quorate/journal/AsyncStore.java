@@ -5,7 +5,6 @@ import io.quorate.journal.store.EventRow;
 import io.quorate.journal.store.EventTable;
 import io.quorate.journal.store.JournalDamagedException;
 import io.quorate.journal.store.JournalStore;
-import io.quorate.journal.store.Schema;
 import io.quorate.journal.store.Session;
 import io.quorate.journal.store.StoreSettings;
 import io.quorate.journal.store.StreamState;

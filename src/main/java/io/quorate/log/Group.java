@@ -1,8 +1,8 @@
 package io.quorate.log;
 
-import java.util.Set;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.CompletionStage;
 
 /**

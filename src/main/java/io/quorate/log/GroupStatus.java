@@ -46,12 +46,49 @@ public record GroupStatus(
         Optional<String> notReady) {
 
     /** For a node that has nothing to catch up with. */
-    public GroupStatus(Optional<String> groupId, String self, String role, long term, Optional<String> leader,
-        Optional<String> leaderUri, boolean healthy, List<MemberStatus> members, long configurationIndex, long firstIndex,
-        long lastIndex, long lastTerm, long commitIndex, long appliedIndex, long snapshotIndex, long snapshotTerm,
-        Optional<Duration> lastContact, int pendingProposals, Optional<Disk> disk, Optional<String> removed) {
-        this(groupId, self, role, term, leader, leaderUri, healthy, members, configurationIndex, firstIndex, lastIndex,
-            lastTerm, commitIndex, appliedIndex, snapshotIndex, snapshotTerm, lastContact, pendingProposals, disk, removed, Optional.empty());
+    public GroupStatus(
+            Optional<String> groupId,
+            String self,
+            String role,
+            long term,
+            Optional<String> leader,
+            Optional<String> leaderUri,
+            boolean healthy,
+            List<MemberStatus> members,
+            long configurationIndex,
+            long firstIndex,
+            long lastIndex,
+            long lastTerm,
+            long commitIndex,
+            long appliedIndex,
+            long snapshotIndex,
+            long snapshotTerm,
+            Optional<Duration> lastContact,
+            int pendingProposals,
+            Optional<Disk> disk,
+            Optional<String> removed) {
+        this(
+                groupId,
+                self,
+                role,
+                term,
+                leader,
+                leaderUri,
+                healthy,
+                members,
+                configurationIndex,
+                firstIndex,
+                lastIndex,
+                lastTerm,
+                commitIndex,
+                appliedIndex,
+                snapshotIndex,
+                snapshotTerm,
+                lastContact,
+                pendingProposals,
+                disk,
+                removed,
+                Optional.empty());
     }
 
     public GroupStatus {

@@ -90,7 +90,7 @@ final class StatusReport {
                         node.disk().slowAppends(),
                         node.disk().slowest())),
                 node.removed(),
- state.whyNotReady());
+                state.whyNotReady());
     }
 
     private String roleName() {

@@ -129,9 +129,11 @@ class BlockedNodeIT {
 
             leader.terminate();
             assertThat(leader.awaitEnd()).isZero();
-            cluster.await("another node completes the failover", () -> cluster.get(1, "recoveries")
-                    .findValuesAsText("isSuccessful")
-                    .contains("true"));
+            cluster.await(
+                    "another node completes the failover",
+                    () -> cluster.get(1, "recoveries")
+                            .findValuesAsText("isSuccessful")
+                            .contains("true"));
         }
     }
 

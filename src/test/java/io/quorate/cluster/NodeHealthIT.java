@@ -32,15 +32,22 @@ class NodeHealthIT {
             installShells(group);
             group.start();
             ClusterNode first = group.leader();
-            await(group, "one failure is survivable", () -> nodes(first).path("survivableFailures").asInt() == 1);
+            await(
+                    group,
+                    "one failure is survivable",
+                    () -> nodes(first).path("survivableFailures").asInt() == 1);
 
             ClusterNode second = leavesForAnAbleNode(group, first);
             assertThat(status(first, "/api/raft-health")).isEqualTo(200);
-            assertThat(json(second, "/api/v2/raft").path("members").findValuesAsText("code")).contains(CODE);
+            assertThat(json(second, "/api/v2/raft").path("members").findValuesAsText("code"))
+                    .contains(CODE);
 
             ClusterNode third = group.others(first, second).get(0);
             third.kill();
-            await(group, "no failure is survivable", () -> nodes(second).path("survivableFailures").asInt(-1) == 0);
+            await(
+                    group,
+                    "no failure is survivable",
+                    () -> nodes(second).path("survivableFailures").asInt(-1) == 0);
             staysWithoutAnAbleNode(group, second, first);
         }
     }
@@ -54,9 +61,12 @@ class NodeHealthIT {
             group.start();
             ClusterNode first = group.leader();
             String id = json(first, "/api/v2/raft").path("self").asText();
-            await(group, "the leader is preferred", () -> first.ask("POST", "/api/v2/raft/members/" + id + "/priority/100", "", "")
-                    .filter(PlainHttp.Answer::isOk)
-                    .isPresent());
+            await(
+                    group,
+                    "the leader is preferred",
+                    () -> first.ask("POST", "/api/v2/raft/members/" + id + "/priority/100", "", "")
+                            .filter(PlainHttp.Answer::isOk)
+                            .isPresent());
 
             leavesForAnAbleNode(group, first);
             long term = group.term();
@@ -80,11 +90,15 @@ class NodeHealthIT {
             }
             SharedNodes.start(group);
             ClusterNode first = group.leader();
-            await(group, "one failure is survivable", () -> nodes(first).path("survivableFailures").asInt() == 1);
+            await(
+                    group,
+                    "one failure is survivable",
+                    () -> nodes(first).path("survivableFailures").asInt() == 1);
 
             ClusterNode second = leavesForAnAbleNode(group, first);
             assertThat(nodes(second).path("survivableFailures").asInt(-1)).isZero();
-            assertThat(json(second, "/api/health").findValuesAsText("AppVersion")).noneMatch(text -> text.contains(CODE));
+            assertThat(json(second, "/api/health").findValuesAsText("AppVersion"))
+                    .noneMatch(text -> text.contains(CODE));
             staysWithoutAnAbleNode(group, second, first);
         } finally {
             backend.stop();
@@ -94,11 +108,15 @@ class NodeHealthIT {
     private static ClusterNode leavesForAnAbleNode(NodeGroup group, ClusterNode leader) throws IOException {
         removeShell(group, leader);
         assertThat(status(leader, "/api/health")).isEqualTo(200);
-        assertThat(json(leader, "/api/health").at("/Details/Problems").findValuesAsText("Code")).contains(CODE);
+        assertThat(json(leader, "/api/health").at("/Details/Problems").findValuesAsText("Code"))
+                .contains(CODE);
         assertThat(leader.get("/metrics").orElseThrow().body())
                 .containsPattern("quorate_node_problem\\{code=\"" + CODE + "\",?} 1");
         ClusterNode successor = group.leaderAmong(group.others(leader));
-        await(group, "the new leader knows why", () -> nodes(successor).path("unable").findValuesAsText("code").contains(CODE));
+        await(
+                group,
+                "the new leader knows why",
+                () -> nodes(successor).path("unable").findValuesAsText("code").contains(CODE));
         return successor;
     }
 

@@ -41,7 +41,8 @@ class ReplacedRuntimeIT {
         afterAnUpgrade(List.of("-Djdk.lang.Process.launchMechanism=POSIX_SPAWN"), (group, servers) -> {
             ClusterNode node = group.node(0);
             await(group, "the node reports its hooks", () -> codes(node).contains("hooks_cannot_start"));
-            assertThat(json(node, "/api/v2/readiness").at("/clusters/0/state").asText()).isEqualTo("not_ready");
+            assertThat(json(node, "/api/v2/readiness").at("/clusters/0/state").asText())
+                    .isEqualTo("not_ready");
             assertThat(HealthAnswers.status(node, "/api/health")).isEqualTo(200);
         });
     }
@@ -52,12 +53,17 @@ class ReplacedRuntimeIT {
         List<String> program = new ArrayList<>(NodeOptions.classes().program());
         program.set(0, runtime.resolve("bin/java").toString());
         program.addAll(1, jvmOptions);
-        try (SandboxTopology servers = TestServers.topology(ServerDistribution.MYSQL_8_0).replicas(1).start();
+        try (SandboxTopology servers = TestServers.topology(ServerDistribution.MYSQL_8_0)
+                        .replicas(1)
+                        .start();
                 Network network = new LoopbackNetwork(1);
                 NodeGroup group = NodeGroup.of(network, new NodeOptions(program, settings(servers)))) {
             ClusterNode node = group.node(0);
             node.start();
-            await(group, "the cluster is ready", () -> json(node, "/api/v2/readiness").path("isReady").asBoolean());
+            await(
+                    group,
+                    "the cluster is ready",
+                    () -> json(node, "/api/v2/readiness").path("isReady").asBoolean());
             upgrade(runtime.resolve("lib/jspawnhelper"));
             then.accept(group, servers);
         } finally {
@@ -72,7 +78,10 @@ class ReplacedRuntimeIT {
                 "MySQLTopologyUser", NodeFile.text("quorate"),
                 "MySQLTopologyPassword", NodeFile.text("quorate"),
                 "MySQLHostnameResolveMethod", NodeFile.text("none"),
-                "DiscoverySeeds", NodeFile.list(servers.servers().stream().map(server -> server.key().toString()).toList()),
+                "DiscoverySeeds",
+                        NodeFile.list(servers.servers().stream()
+                                .map(server -> server.key().toString())
+                                .toList()),
                 "RecoverMasterClusterFilters", NodeFile.list(List.of("*")),
                 "PreFailoverProcesses", NodeFile.list(List.of("true")),
                 "PostFailoverProcesses", NodeFile.list(List.of("touch " + folder.resolve("failed-over"))));
@@ -81,7 +90,8 @@ class ReplacedRuntimeIT {
     private Path copyOfRuntime() throws IOException {
         Path copy = Files.createDirectory(folder.resolve("runtime"));
         for (String part : List.of("bin", "conf", "lib")) {
-            Commands.run("cp", "-aH", Path.of(System.getProperty("java.home"), part).toString(), copy.toString());
+            Commands.run(
+                    "cp", "-aH", Path.of(System.getProperty("java.home"), part).toString(), copy.toString());
         }
         return copy;
     }

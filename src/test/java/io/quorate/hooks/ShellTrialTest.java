@@ -18,13 +18,15 @@ class ShellTrialTest {
 
     @Test
     void startsTheShellButNoHook(@TempDir Path folder) {
-        assertThat(ShellTrial.failure(settings("sh", "touch " + folder.resolve("ran")))).isEmpty();
+        assertThat(ShellTrial.failure(settings("sh", "touch " + folder.resolve("ran"))))
+                .isEmpty();
         assertThat(folder).isEmptyDirectory();
     }
 
     @Test
     void namesAShellThatIsMissing() {
-        assertThat(ShellTrial.failure(settings("/nonexistent/shell", "true")).orElseThrow()).contains("/nonexistent/shell");
+        assertThat(ShellTrial.failure(settings("/nonexistent/shell", "true")).orElseThrow())
+                .contains("/nonexistent/shell");
     }
 
     @Test

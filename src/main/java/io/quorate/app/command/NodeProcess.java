@@ -1,13 +1,13 @@
 package io.quorate.app.command;
 
-import io.quorate.app.process.ConsoleOutput;
-import io.quorate.concurrent.PeriodicTask;
-import java.time.Duration;
-import java.util.concurrent.TimeUnit;
 import io.quorate.app.node.Node;
+import io.quorate.app.process.ConsoleOutput;
 import io.quorate.app.process.Signals;
+import io.quorate.concurrent.PeriodicTask;
 import java.io.PrintWriter;
+import java.time.Duration;
 import java.util.Optional;
+import java.util.concurrent.TimeUnit;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -76,7 +76,8 @@ final class NodeProcess {
 
     private void halt(String reason) {
         try {
-            System.err.println("quorate: " + reason + " (the shutdown did not finish within " + EXIT_LIMIT.toSeconds() + " s and was cut short)");
+            System.err.println("quorate: " + reason + " (the shutdown did not finish within " + EXIT_LIMIT.toSeconds()
+                    + " s and was cut short)");
             ConsoleOutput.drain();
         } finally {
             Runtime.getRuntime().halt(isStopRequested ? 0 : 1);

@@ -1,10 +1,9 @@
 package io.quorate.app.node;
 
-import io.quorate.model.nodes.NodesReport;
-import java.util.stream.Collectors;
 import io.quorate.config.LiveConfiguration;
 import io.quorate.model.nodes.HealthProblem;
 import io.quorate.model.nodes.HealthProblem.Code;
+import io.quorate.model.nodes.NodesReport;
 import io.quorate.supervision.health.HealthCheck;
 import io.quorate.supervision.health.RepeatedTrial;
 import java.util.List;
@@ -12,6 +11,7 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.function.Supplier;
+import java.util.stream.Collectors;
 
 /** The health checks of a node that monitors servers. */
 final class MonitoringChecks {
@@ -62,7 +62,8 @@ final class MonitoringChecks {
     static HealthCheck ofClocks(Supplier<NodesReport> nodes) {
         return () -> Optional.of(nodes.get().nodes().stream()
                         .filter(NodesReport.Entry::isSkewed)
-                        .map(entry -> entry.node().id() + " by " + entry.clockSkew().orElseThrow().toSeconds() + " s")
+                        .map(entry -> entry.node().id() + " by "
+                                + entry.clockSkew().orElseThrow().toSeconds() + " s")
                         .collect(Collectors.joining(", ")))
                 .filter(skewed -> !skewed.isEmpty())
                 .map(skewed -> new HealthProblem(

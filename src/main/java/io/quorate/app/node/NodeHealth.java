@@ -123,7 +123,9 @@ final class NodeHealth implements HealthMonitor.Host {
     /** Without a leader there is nothing to catch up with, and the problem is the missing leader. */
     private Optional<HealthProblem> catchingUp() {
         GroupStatus status = provider.group().status();
-        return status.notReady().filter(reason -> status.healthy()).map(reason -> new HealthProblem(Code.CATCHING_UP, reason));
+        return status.notReady()
+                .filter(reason -> status.healthy())
+                .map(reason -> new HealthProblem(Code.CATCHING_UP, reason));
     }
 
     private HealthProblem ofLog(String trouble) {

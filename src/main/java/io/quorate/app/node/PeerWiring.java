@@ -1,12 +1,12 @@
 package io.quorate.app.node;
 
-import io.quorate.app.process.ProcessClock;
 import akka.actor.typed.ActorRef;
 import akka.actor.typed.ActorSystem;
 import akka.actor.typed.DispatcherSelector;
 import akka.actor.typed.javadsl.ActorContext;
 import akka.actor.typed.javadsl.AskPattern;
 import io.quorate.app.log.LogProvider;
+import io.quorate.app.process.ProcessClock;
 import io.quorate.audit.Audit;
 import io.quorate.concurrent.PeriodicTask;
 import io.quorate.config.LiveConfiguration;
@@ -129,7 +129,8 @@ final class PeerWiring implements Peers.Host {
 
     @Override
     public void shiftClock(Duration by) {
-        if (!leadership().isLeader() || provider.log().state().recoveries().running().isEmpty()) {
+        if (!leadership().isLeader()
+                || provider.log().state().recoveries().running().isEmpty()) {
             ProcessClock.requestShift(by);
         }
     }

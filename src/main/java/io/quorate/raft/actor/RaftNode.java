@@ -1,6 +1,5 @@
 package io.quorate.raft.actor;
 
-import java.util.Set;
 import akka.actor.typed.ActorRef;
 import akka.actor.typed.Behavior;
 import akka.actor.typed.DispatcherSelector;
@@ -17,6 +16,7 @@ import io.quorate.raft.core.membership.NodeId;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Consumer;

@@ -1,10 +1,10 @@
 package io.quorate.supervision.health;
 
-import io.quorate.model.nodes.HealthProblem.Code;
 import io.quorate.log.Group;
 import io.quorate.log.GroupStatus;
 import io.quorate.log.GroupStatus.MemberStatus;
 import io.quorate.model.nodes.HealthProblem;
+import io.quorate.model.nodes.HealthProblem.Code;
 import io.quorate.model.nodes.MemberHealth;
 import io.quorate.model.nodes.ServiceHealth;
 import java.time.Duration;
@@ -27,7 +27,7 @@ public final class HealthMonitor {
     private static final Logger LOG = LoggerFactory.getLogger(HealthMonitor.class);
 
     private static final Set<Code> LOGGED_ELSEWHERE =
- Set.of(Code.STOPPING, Code.REMOVED, Code.CATCHING_UP, Code.NO_LEADER, Code.PROBES_LATE, Code.CLOCK_SKEW);
+            Set.of(Code.STOPPING, Code.REMOVED, Code.CATCHING_UP, Code.NO_LEADER, Code.PROBES_LATE, Code.CLOCK_SKEW);
 
     /** What the rest of the node provides. No method blocks. */
     public interface Host {
@@ -167,7 +167,9 @@ public final class HealthMonitor {
     }
 
     private void logChanges(List<HealthProblem> all) {
-        List<HealthProblem> problems = all.stream().filter(problem -> !LOGGED_ELSEWHERE.contains(problem.code())).toList();
+        List<HealthProblem> problems = all.stream()
+                .filter(problem -> !LOGGED_ELSEWHERE.contains(problem.code()))
+                .toList();
         absent(problems, logged).forEach(problem -> LOG.warn("Health check failed: {}", problem.describe()));
         absent(logged, problems)
                 .forEach(problem ->

@@ -36,7 +36,7 @@ final class MemberChecks {
                     Code.NO_LEADER,
                     "this node is not in contact with a leader; check "
                             + (isRaft ? "the other nodes and the network" : "the backend database")
- + status.notReady().map(reason -> "; " + reason).orElse("")));
+                            + status.notReady().map(reason -> "; " + reason).orElse("")));
         }
         List<String> unreachable = isRaft ? unreachable(others) : List.of();
         if (!unreachable.isEmpty()) {

@@ -69,7 +69,8 @@ public final class PeerReports implements MemberReports {
     }
 
     private static boolean mayHaveRecovered(Report report) {
-        return !report.answers() || report.problems().orElse(List.of()).stream().anyMatch(HealthProblem::preventsRequests);
+        return !report.answers()
+                || report.problems().orElse(List.of()).stream().anyMatch(HealthProblem::preventsRequests);
     }
 
     private void request(String node) {

@@ -64,7 +64,8 @@ class HealthChecksTest {
     void aLogIsStalledOnlyIfEntriesWaitAndNoneIsApplied() {
         AtomicLong applied = new AtomicLong();
         assertThat(tick(new LogProgressCheck(() -> new LogProgress(5, 5)), 100)).isEmpty();
-        assertThat(tick(new LogProgressCheck(() -> new LogProgress(applied.incrementAndGet(), 1000)), 100)).isEmpty();
+        assertThat(tick(new LogProgressCheck(() -> new LogProgress(applied.incrementAndGet(), 1000)), 100))
+                .isEmpty();
 
         AtomicReference<LogProgress> progress = new AtomicReference<>(new LogProgress(5, 6));
         HealthCheck check = new LogProgressCheck(progress::get);

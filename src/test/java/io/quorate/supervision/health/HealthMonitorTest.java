@@ -155,7 +155,13 @@ class HealthMonitorTest implements HealthMonitor.Host, MemberReports {
     }
 
     private void reports(String id, Code... codes) {
-        reports.put(id, new Report(true, Optional.of(Stream.of(codes).map(code -> new HealthProblem(code, "")).toList())));
+        reports.put(
+                id,
+                new Report(
+                        true,
+                        Optional.of(Stream.of(codes)
+                                .map(code -> new HealthProblem(code, ""))
+                                .toList())));
     }
 
     private void kill(String id) {
