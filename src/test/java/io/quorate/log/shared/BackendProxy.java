@@ -31,7 +31,7 @@ final class BackendProxy implements AutoCloseable {
     /** As an operator does: all connections go to this server, without health checks. */
     void routeTo(int server) throws IOException {
         start(sample(server, server)
-                .replaceAll(".*(mysql-check|server second).*\\n", "")
+                .replaceAll(".*(tcp-check|server second).*\\n", "")
                 .replaceAll(" check .*", ""));
     }
 

@@ -1,0 +1,54 @@
+package io.quorate.log.shared;
+
+import org.junit.jupiter.params.provider.EnumSource;
+import org.junit.jupiter.params.ParameterizedTest;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import io.quorate.sandbox.FreePort;
+import io.quorate.sandbox.SandboxServer;
+import io.quorate.sandbox.ServerDistribution;
+import io.quorate.sandbox.TestServers;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import org.junit.jupiter.api.io.TempDir;
+
+/** The health check of conf/haproxy-backend.cfg, with the real HAProxy. */
+class BackendProxyIT {
+
+    @TempDir
+    private Path folder;
+
+    @ParameterizedTest
+    @EnumSource(names = {"MYSQL_8_4", "MYSQL_9", "MARIADB_11_4"})
+    void theCheckLogsInWithTheServersDefaultMethod(ServerDistribution version) throws Exception {
+        try (BackendProxy proxy = new BackendProxy(folder);
+                SandboxServer server = TestServers.sandbox(version).start(version);
+                SharedLogs logs = new SharedLogs(server::execute)) {
+            server.execute(BackendProxy.CHECK_USER);
+
+            proxy.prefer(FreePort.take(), server.port());
+            await().atMost(Duration.ofMinutes(1)).until(() -> proxyLog().contains("first is DOWN"));
+            SharedLogs.write(logs.start(proxy.port), "through-the-proxy");
+            long before = status(server, "Aborted_connects");
+            // Six checks.
+            Thread.sleep(3000);
+            assertThat(status(server, "Aborted_connects")).as(proxyLog()).isEqualTo(before);
+            assertThat(proxyLog()).doesNotContain("second is DOWN");
+
+            server.execute("DROP USER haproxy@'%'");
+            await().atMost(Duration.ofMinutes(1)).until(() -> proxyLog().contains("second is DOWN"));
+        }
+    }
+
+    private String proxyLog() throws IOException {
+        return Files.readString(folder.resolve("haproxy.log"));
+    }
+
+    private static long status(SandboxServer server, String name) {
+        return Long.parseLong(server.queryColumn("SHOW GLOBAL STATUS LIKE '" + name + "'", "Value")
+                .orElseThrow());
+    }
+}
