@@ -27,6 +27,10 @@ import javax.net.ssl.SSLSocketFactory;
 public final class HttpStoreClient {
 
     private static final Duration LIMIT = Duration.ofSeconds(5);
+
+    /** Allows one lost SYN. Until it is over, a store that has moved is not looked up again. */
+    private static final Duration CONNECT_LIMIT = Duration.ofMillis(2500);
+
     private static final int LONGEST_EXCERPT = 200;
     private static final ObjectMapper JSON = new ObjectMapper();
 
@@ -93,7 +97,7 @@ public final class HttpStoreClient {
         }
         connection.setRequestMethod(method);
         connection.setInstanceFollowRedirects(false);
-        connection.setConnectTimeout((int) LIMIT.toMillis());
+        connection.setConnectTimeout((int) CONNECT_LIMIT.toMillis());
         connection.setReadTimeout((int) LIMIT.toMillis());
         connection.setRequestProperty("Accept", "application/json");
         try {

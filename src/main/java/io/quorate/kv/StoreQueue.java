@@ -19,7 +19,7 @@ import org.jspecify.annotations.Nullable;
 final class StoreQueue implements AutoCloseable {
 
     private static final Duration FIRST_PAUSE = Duration.ofMillis(250);
-    private static final Duration LONGEST_PAUSE = Duration.ofSeconds(5);
+    private static final Duration LONGEST_PAUSE = Duration.ofSeconds(3);
 
     private final KeyValueStore store;
     private final Publisher.Listener listener;
@@ -143,7 +143,7 @@ final class StoreQueue implements AutoCloseable {
                 return;
             }
             listener.onFailed(store.name(), publication, reason, isFirst);
-            rest();
+            rest(start);
         }
     }
 
@@ -179,9 +179,10 @@ final class StoreQueue implements AutoCloseable {
         return isFirst;
     }
 
-    private synchronized void rest() throws InterruptedException {
-        long until = System.nanoTime() + pause.toNanos();
-        long left = pause.toMillis();
+    /** The pause counts from the start of the attempt, so an attempt that timed out is repeated at once. */
+    private synchronized void rest(long attemptStart) throws InterruptedException {
+        long until = attemptStart + pause.toNanos();
+        long left = (until - System.nanoTime()) / 1_000_000;
         pause = pause.multipliedBy(2).compareTo(LONGEST_PAUSE) > 0 ? LONGEST_PAUSE : pause.multipliedBy(2);
         while (!isClosed && pending.size() == retries.size() && left > 0) {
             wait(left);

@@ -1,5 +1,10 @@
 package io.quorate.kv;
 
+import java.time.Duration;
+import org.awaitility.Awaitility;
+import io.quorate.sandbox.FreePort;
+import io.quorate.sandbox.StallableLink;
+import org.apache.curator.test.TestingCluster;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -67,6 +72,47 @@ class ZooKeeperStoreIT extends StoreContract {
                     .isInstanceOf(StoreException.class)
                     .hasMessageContaining("mysql/master/away cannot be written");
         }
+    }
+
+    /** The ensemble announces its members' own addresses, which a client behind a load balancer may not reach. */
+    @Test
+    void connectsOnlyToTheConfiguredAddress() throws Exception {
+        try (TestingCluster ensemble = new TestingCluster(3)) {
+            ensemble.start();
+            try (StallableLink balancer =
+                            StallableLink.to(ensemble.getInstances().iterator().next().getPort());
+                    KeyValueStore store = new ZooKeeperStore("127.0.0.1:" + balancer.port())) {
+                awaitWrite(store, 1);
+                awaitWrite(store, 2);
+                balancer.cut();
+                for (int attempt = 0; attempt < 2; attempt++) {
+                    assertThatThrownBy(() -> store.write(of("mysql/master/balanced", "db1", 3)))
+                            .isInstanceOf(StoreException.class);
+                }
+                balancer.mend();
+                awaitWrite(store, 4);
+            }
+        }
+    }
+
+    /** A server refuses a client that has seen later transactions than its own. */
+    @Test
+    void writesToAnEnsembleThatWasRebuilt() throws Exception {
+        int port = FreePort.take();
+        try (KeyValueStore store = new ZooKeeperStore("127.0.0.1:" + port)) {
+            for (int life = 0; life < 2; life++) {
+                try (TestingServer empty = new TestingServer(port, true)) {
+                    assertThat(awaitWrite(store, 1)).isEqualTo(new Written.Done());
+                }
+            }
+        }
+    }
+
+    private static Written awaitWrite(KeyValueStore store, long revision) {
+        return Awaitility.await()
+                .atMost(Duration.ofMinutes(1))
+                .ignoreException(StoreException.class)
+                .until(() -> store.write(of("mysql/master/balanced", "db1", revision)), written -> true);
     }
 
     @Test

@@ -1,5 +1,7 @@
 package io.quorate.kv.zookeeper;
 
+import java.util.EnumSet;
+import java.util.Set;
 import io.quorate.kv.Contest;
 import io.quorate.kv.KeyValueStore;
 import io.quorate.kv.Publication;
@@ -25,9 +27,12 @@ import org.apache.zookeeper.data.Stat;
  */
 public final class ZooKeeperStore implements KeyValueStore {
 
-    private static final Duration SESSION = Duration.ofSeconds(15);
-    private static final Duration CONNECT = Duration.ofSeconds(5);
-    private static final int PAUSE_MILLIS = 100;
+    private static final Set<KeeperException.Code> CONNECTION_FAILURES = EnumSet.of(
+            KeeperException.Code.CONNECTIONLOSS,
+            KeeperException.Code.REQUESTTIMEOUT,
+            KeeperException.Code.OPERATIONTIMEOUT,
+            KeeperException.Code.SESSIONEXPIRED,
+            KeeperException.Code.SESSIONMOVED);
 
     /**
      * What is there.
@@ -37,17 +42,11 @@ public final class ZooKeeperStore implements KeyValueStore {
      */
     private record Present(Map<String, String> values, Optional<Integer> stampVersion) {}
 
-    private final CuratorFramework client;
+    private final ZooKeeperSession session;
 
     /** @param servers {@code ZkAddress}: {@code host[:port],…} */
     public ZooKeeperStore(String servers) {
-        this.client = CuratorFrameworkFactory.builder()
-                .connectString(servers)
-                .sessionTimeoutMs((int) SESSION.toMillis())
-                .connectionTimeoutMs((int) CONNECT.toMillis())
-                .retryPolicy(new RetryOneTime(PAUSE_MILLIS))
-                .build();
-        client.start();
+        this.session = new ZooKeeperSession(servers);
     }
 
     @Override
@@ -62,9 +61,7 @@ public final class ZooKeeperStore implements KeyValueStore {
 
     private Optional<Written> round(Publication publication) throws StoreException {
         try {
-            Present present = read(publication);
-            Optional<Written> decided = publication.decidedBy(present.values());
-            return decided.isPresent() ? decided : transact(publication, present);
+            return attempt(publication);
         } catch (KeeperException.BadVersionException
                 | KeeperException.NodeExistsException
                 | KeeperException.NoNodeException somebodyElseWrote) {
@@ -80,7 +77,26 @@ public final class ZooKeeperStore implements KeyValueStore {
         }
     }
 
-    private Present read(Publication publication) throws Exception {
+    private Optional<Written> attempt(Publication publication) throws Exception {
+        boolean isReused = session.isStarted();
+        try {
+            CuratorFramework client = session.connected();
+            Present present = read(client, publication);
+            Optional<Written> decided = publication.decidedBy(present.values());
+            return decided.isPresent() ? decided : transact(client, publication, present);
+        } catch (KeeperException e) {
+            if (!CONNECTION_FAILURES.contains(e.code())) {
+                throw e;
+            }
+            session.discard();
+            if (isReused) {
+                return attempt(publication);
+            }
+            throw e;
+        }
+    }
+
+    private static Present read(CuratorFramework client, Publication publication) throws Exception {
         Map<String, String> values = new HashMap<>();
         Optional<Integer> stampVersion = Optional.empty();
         for (String key : publication.keys()) {
@@ -98,7 +114,7 @@ public final class ZooKeeperStore implements KeyValueStore {
         return new Present(values, stampVersion);
     }
 
-    private Optional<Written> transact(Publication publication, Present present) throws Exception {
+    private static Optional<Written> transact(CuratorFramework client, Publication publication, Present present) throws Exception {
         String base = path(publication.base());
         String parent = base.substring(0, base.lastIndexOf('/'));
         if (!parent.isEmpty() && client.checkExists().forPath(parent) == null) {
@@ -109,10 +125,10 @@ public final class ZooKeeperStore implements KeyValueStore {
         for (Map.Entry<String, String> pair : publication.pairs().entrySet()) {
             operations.add(
                     present.values().containsKey(pair.getKey())
-                            ? set(pair.getKey(), pair.getValue())
-                            : create(pair.getKey(), pair.getValue()));
+                            ? set(client, pair.getKey(), pair.getValue())
+                            : create(client, pair.getKey(), pair.getValue()));
         }
-        operations.add(stamp(publication, present));
+        operations.add(stamp(client, publication, present));
         for (String key : publication.absent()) {
             if (present.values().containsKey(key)) {
                 operations.add(client.transactionOp().delete().forPath(path(key)));
@@ -122,10 +138,10 @@ public final class ZooKeeperStore implements KeyValueStore {
         return Optional.of(new Written.Done());
     }
 
-    private CuratorOp stamp(Publication publication, Present present) throws Exception {
+    private static CuratorOp stamp(CuratorFramework client, Publication publication, Present present) throws Exception {
         String text = publication.stamp().toString();
         if (present.stampVersion().isEmpty()) {
-            return create(publication.stampKey(), text);
+            return create(client, publication.stampKey(), text);
         }
         return client.transactionOp()
                 .setData()
@@ -133,11 +149,11 @@ public final class ZooKeeperStore implements KeyValueStore {
                 .forPath(path(publication.stampKey()), bytes(text));
     }
 
-    private CuratorOp set(String key, String value) throws Exception {
+    private static CuratorOp set(CuratorFramework client, String key, String value) throws Exception {
         return client.transactionOp().setData().forPath(path(key), bytes(value));
     }
 
-    private CuratorOp create(String key, String value) throws Exception {
+    private static CuratorOp create(CuratorFramework client, String key, String value) throws Exception {
         return client.transactionOp().create().forPath(path(key), bytes(value));
     }
 
@@ -152,6 +168,6 @@ public final class ZooKeeperStore implements KeyValueStore {
 
     @Override
     public void close() {
-        client.close();
+        session.close();
     }
 }

@@ -1,0 +1,100 @@
+package io.quorate.kv.zookeeper;
+
+import java.time.Duration;
+import java.util.concurrent.TimeUnit;
+import org.apache.curator.framework.CuratorFramework;
+import org.apache.curator.framework.CuratorFrameworkFactory;
+import org.apache.curator.retry.RetryNTimes;
+import org.apache.zookeeper.KeeperException;
+import org.apache.zookeeper.client.ZKClientConfig;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The client of one ensemble. It is replaced after a connection failure: a new client resolves the names again, and is
+ * accepted by an ensemble that was restored to an earlier state. Quorate keeps nothing in a session.
+ */
+final class ZooKeeperSession {
+
+    private static final Duration REPLY_LIMIT = Duration.ofSeconds(4);
+
+    /** The client divides the session timeout by the number of servers to get its connect timeout. */
+    private static final Duration SESSION_PER_SERVER = Duration.ofSeconds(2);
+
+    private static final Duration SHORTEST_SESSION = Duration.ofSeconds(6);
+
+    private final String servers;
+
+    /** Guarded by this, as is {@link #isClosed}. */
+    private @Nullable CuratorFramework client;
+
+    private boolean isClosed;
+
+    ZooKeeperSession(String servers) {
+        this.servers = servers;
+    }
+
+    /** Connects if necessary. For the writing thread only, because the first call may wait for DNS. */
+    CuratorFramework connected() throws KeeperException, InterruptedException {
+        CuratorFramework current = current();
+        if (current == null) {
+            current = start();
+            keep(current);
+        }
+        if (!current.blockUntilConnected((int) REPLY_LIMIT.toMillis(), TimeUnit.MILLISECONDS)) {
+            throw new KeeperException.ConnectionLossException();
+        }
+        return current;
+    }
+
+    synchronized boolean isStarted() {
+        return client != null;
+    }
+
+    private synchronized @Nullable CuratorFramework current() {
+        return client;
+    }
+
+    private synchronized void keep(CuratorFramework started) throws InterruptedException {
+        client = started;
+        if (isClosed) {
+            discard();
+            throw new InterruptedException();
+        }
+    }
+
+    private CuratorFramework start() {
+        ZKClientConfig config = new ZKClientConfig();
+        config.setProperty(ZKClientConfig.ZOOKEEPER_REQUEST_TIMEOUT, Long.toString(REPLY_LIMIT.toMillis()));
+        if (System.getProperty("java.security.auth.login.config") == null) {
+            // SASL would look the server's address up in DNS before every connect.
+            config.setProperty(ZKClientConfig.ENABLE_CLIENT_SASL_KEY, "false");
+        }
+        long session = Math.max(SHORTEST_SESSION.toMillis(), SESSION_PER_SERVER.toMillis() * servers.split(",").length);
+        CuratorFramework started = CuratorFrameworkFactory.builder()
+                .connectString(servers)
+                // The ensemble's own addresses would replace that of a load balancer.
+                .ensembleTracker(false)
+                .zkClientConfig(config)
+                .sessionTimeoutMs((int) session)
+                .connectionTimeoutMs((int) REPLY_LIMIT.toMillis())
+                .retryPolicy(new RetryNTimes(0, 0))
+                .build();
+        started.start();
+        return started;
+    }
+
+    /** Closes the client in the background, because closing waits for the server. */
+    synchronized void discard() {
+        if (client != null) {
+            Thread closing = new Thread(client::close, "zookeeper-close");
+            closing.setDaemon(true);
+            closing.start();
+            client = null;
+        }
+    }
+
+    synchronized void close() {
+        isClosed = true;
+        discard();
+    }
+}
