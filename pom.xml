@@ -30,13 +30,13 @@
     <connectorj.version>9.7.0</connectorj.version>
     <sqlite.version>3.54.1.0</sqlite.version>
     <hikari.version>7.1.0</hikari.version>
-    <micrometer.version>1.17.2</micrometer.version>
+    <micrometer.version>1.17.3</micrometer.version>
     <curator.version>5.9.0</curator.version>
-    <zookeeper.version>3.9.4</zookeeper.version>
-    <netty.version>4.1.138.Final</netty.version>
+    <zookeeper.version>3.9.7</zookeeper.version>
+    <netty.version>4.1.142.Final</netty.version>
     <pcollections.version>5.0.0</pcollections.version>
     <re2j.version>1.8</re2j.version>
-    <lanterna.version>3.1.2</lanterna.version>
+    <lanterna.version>3.1.5</lanterna.version>
     <bouncycastle.version>1.87</bouncycastle.version>
     <d3.hierarchy.version>3.1.2</d3.hierarchy.version>
     <axe.version>4.11.1</axe.version>
