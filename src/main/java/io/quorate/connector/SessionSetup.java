@@ -89,7 +89,7 @@ public final class SessionSetup {
      */
     public static void forBackend(Connection connection, Duration rowLockTimeout) throws SQLException {
         try (Statement statement = connection.createStatement()) {
-            // A year: the server must not close an idle connection that holds the journal's lock.
+            // A year. Connections that hold locks set their own limit.
             statement.execute(COMMON + ", wait_timeout = 31536000, time_zone = '+00:00', sql_mode = '" + SQL_MODE
                     + "', default_storage_engine = InnoDB, innodb_lock_wait_timeout = " + rowLockTimeout.toSeconds()
                     + " /*M!110402 , innodb_snapshot_isolation = 0 */");

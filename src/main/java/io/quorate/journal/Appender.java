@@ -65,6 +65,7 @@ final class Appender {
     /** Returns the answers to give once the transaction is committed. */
     private List<Runnable> stage(Session session, List<Request> group, Map<String, StreamState> changed)
             throws SQLException {
+        known.forgetAllUnlessFrom(session.connection());
         List<Runnable> answers = new ArrayList<>();
         for (Request request : group) {
             try {

@@ -1,9 +1,11 @@
 package io.quorate.journal;
 
 import io.quorate.journal.store.StreamState;
+import java.sql.Connection;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Optional;
+import org.jspecify.annotations.Nullable;
 
 /**
  * What the writer remembers of the persistence ids it wrote last, so that a write needs no query first. It may be
@@ -21,6 +23,8 @@ final class StreamCache {
         }
     };
 
+    private @Nullable Connection connection;
+
     Optional<StreamState> get(String persistenceId) {
         return Optional.ofNullable(states.get(persistenceId));
     }
@@ -31,6 +35,15 @@ final class StreamCache {
 
     void put(String persistenceId, StreamState newer) {
         states.put(persistenceId, newer);
+    }
+
+    /** A new connection may lead to another server, which may lack the last writes. */
+    @SuppressWarnings("ReferenceEquality")
+    void forgetAllUnlessFrom(Connection current) {
+        if (current != connection) {
+            states.clear();
+            connection = current;
+        }
     }
 
     void forget(String persistenceId) {

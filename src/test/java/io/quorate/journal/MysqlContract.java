@@ -155,15 +155,32 @@ abstract class MysqlContract {
     }
 
     @Test
-    void aLostConnectionFailsTheWriteAndTheNextOneGoesThrough() {
+    void aWriteReplacesAConnectionThatWasLostWhileIdle() {
         ActorSystem system = newSchema().start("quorate.journal.store.mysql.renew-interval = 1h");
         JournalClient journal = new JournalClient(system);
         assertThat(journal.write("p", 1, "a")).containsExactly("ok 1");
+
         killConnections();
-        assertThat(journal.write("p", 2, "b").get(0)).startsWith("failed 2: ").contains("MySQL schema");
-        assertThat(journal.replay("p").highest()).isEqualTo(1);
-        assertThat(journal.write("p", 2, "b again")).containsExactly("ok 2");
-        assertThat(journal.replay("p").payloads()).containsExactly("a", "b again");
+
+        assertThat(journal.write("p", 2, "b")).containsExactly("ok 2");
+        assertThat(journal.replay("p").payloads()).containsExactly("a", "b");
+        TestKit.shutdownActorSystem(system);
+    }
+
+    @Test
+    void aWriteFailsIfTheNewConnectionLacksAcknowledgedEvents() {
+        ActorSystem system = newSchema().start("quorate.journal.store.mysql.renew-interval = 1h");
+        JournalClient journal = new JournalClient(system);
+        assertThat(journal.write("p", 1, "a", "b")).containsExactly("ok 1", "ok 2");
+
+        killConnections();
+        String schema = "journal_" + SCHEMAS.get();
+        server.execute(
+                "DELETE FROM " + schema + ".journal_event WHERE sequence_nr = 2",
+                "UPDATE " + schema + ".journal_stream SET highest_nr = 1");
+
+        assertThat(journal.write("p", 3, "c").get(0)).startsWith("failed 3: ");
+        assertThat(journal.replay("p").payloads()).containsExactly("a");
         TestKit.shutdownActorSystem(system);
     }
 

@@ -1,21 +1,21 @@
 package io.quorate.kv;
 
-import java.time.Duration;
-import org.awaitility.Awaitility;
-import io.quorate.sandbox.FreePort;
-import io.quorate.sandbox.StallableLink;
-import org.apache.curator.test.TestingCluster;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.quorate.kv.zookeeper.ZooKeeperStore;
+import io.quorate.sandbox.FreePort;
+import io.quorate.sandbox.StallableLink;
 import java.nio.charset.StandardCharsets;
+import java.time.Duration;
 import java.util.Optional;
 import org.apache.curator.framework.CuratorFramework;
 import org.apache.curator.framework.CuratorFrameworkFactory;
 import org.apache.curator.retry.RetryOneTime;
+import org.apache.curator.test.TestingCluster;
 import org.apache.curator.test.TestingServer;
 import org.apache.zookeeper.KeeperException;
+import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
@@ -79,8 +79,8 @@ class ZooKeeperStoreIT extends StoreContract {
     void connectsOnlyToTheConfiguredAddress() throws Exception {
         try (TestingCluster ensemble = new TestingCluster(3)) {
             ensemble.start();
-            try (StallableLink balancer =
-                            StallableLink.to(ensemble.getInstances().iterator().next().getPort());
+            try (StallableLink balancer = StallableLink.to(
+                            ensemble.getInstances().iterator().next().getPort());
                     KeyValueStore store = new ZooKeeperStore("127.0.0.1:" + balancer.port())) {
                 awaitWrite(store, 1);
                 awaitWrite(store, 2);

@@ -88,7 +88,7 @@ final class OrchestratorWatch {
             return sqlite.isEmpty() ? Optional.empty() : sqlite.get().orchestrator();
         }
         if (session == null) {
-            session = new Session(mysql.get().open());
+            session = new Session(mysql.get().openWatched());
         }
         return OtherWriters.orchestrator(session);
     }

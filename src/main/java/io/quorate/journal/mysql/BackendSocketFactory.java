@@ -1,5 +1,9 @@
 package io.quorate.journal.mysql;
 
+import com.mysql.cj.NativeSession;
+import com.mysql.cj.conf.PropertySet;
+import com.mysql.cj.jdbc.JdbcConnection;
+import com.mysql.cj.jdbc.NonRegisteringDriver;
 import com.mysql.cj.log.Log;
 import com.mysql.cj.protocol.ServerSession;
 import com.mysql.cj.protocol.SocketConnection;
@@ -9,43 +13,101 @@ import io.quorate.tls.PassphrasePrompt;
 import io.quorate.tls.TlsContexts;
 import java.io.Closeable;
 import java.io.IOException;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.net.UnknownHostException;
 import java.nio.file.Path;
+import java.sql.Connection;
+import java.sql.SQLException;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Properties;
 import javax.net.ssl.SSLContext;
 import javax.net.ssl.SSLException;
 import javax.net.ssl.SSLParameters;
 import javax.net.ssl.SSLSocket;
+import org.jspecify.annotations.Nullable;
 
-/** TLS to the backend from PEM files, which the driver cannot read. They are read at each connection, so they can be rotated. */
+/**
+ * Gives the driver a {@link BackendSocket} to an address that is already resolved, and TLS from PEM files, which the driver
+ * cannot read. The files are read at each connection, so they can be rotated.
+ */
 public final class BackendSocketFactory extends StandardSocketFactory {
 
-    private static final String CA = "quorateCa";
-    private static final String CERTIFICATE = "quorateCertificate";
-    private static final String KEY = "quoratePrivateKey";
-    private static final String SKIP_VERIFY = "quorateSkipVerify";
+    /** The driver creates the factory by name, on the thread that connects. */
+    private static final ThreadLocal<@Nullable Request> REQUEST = new ThreadLocal<>();
 
-    /** The driver creates the factory by name, so the settings travel as connection properties. */
-    static void configure(Properties properties, StoreSettings.Tls tls) {
-        if (tls.required()) {
+    private record Request(StoreSettings.Mysql settings, List<InetAddress> addresses, List<BackendSocket> connected) {}
+
+    private final Request request =
+            Objects.requireNonNull(REQUEST.get(), "only BackendSocketFactory.connect may use this");
+
+    static BackendConnection connect(StoreSettings.Mysql settings, Properties properties, List<InetAddress> addresses)
+            throws SQLException {
+        properties.setProperty("socketFactory", BackendSocketFactory.class.getName());
+        if (settings.tls().required()) {
             properties.setProperty("sslMode", "REQUIRED");
-            properties.setProperty("socketFactory", BackendSocketFactory.class.getName());
-            properties.setProperty(CA, tls.ca());
-            properties.setProperty(CERTIFICATE, tls.certificate());
-            properties.setProperty(KEY, tls.privateKey());
-            properties.setProperty(SKIP_VERIFY, Boolean.toString(tls.skipVerify()));
         }
+        Request request = new Request(settings, addresses, new ArrayList<>());
+        REQUEST.set(request);
+        try {
+            Connection connection = new NonRegisteringDriver().connect(settings.url(), properties);
+            return new BackendConnection(connection, request.connected().get(0), Optional.empty());
+        } finally {
+            REQUEST.remove();
+        }
+    }
+
+    /** Closes the TCP socket. Closing the TLS socket above it would wait for the server for the whole read timeout. */
+    static void cutSocket(Connection connection) throws SQLException {
+        if (!connection.isClosed()
+                && connection.unwrap(JdbcConnection.class).getSession() instanceof NativeSession session
+                && session.getProtocol().getSocketConnection().getSocketFactory()
+                        instanceof BackendSocketFactory factory) {
+            factory.request.connected().forEach(BackendSocket::cut);
+        }
+    }
+
+    @Override
+    @SuppressWarnings({"unchecked", "TypeParameterUnusedInFormals"}) // the driver's signature; it expects a Socket
+    public <T extends Closeable> T connect(String name, int portNumber, PropertySet properties, int loginTimeout)
+            throws IOException {
+        host = name;
+        port = portNumber;
+        IOException failure = new UnknownHostException(name);
+        for (InetAddress address : request.addresses()) {
+            BackendSocket socket = new BackendSocket();
+            try {
+                socket.setTcpNoDelay(true);
+                socket.setKeepAlive(true);
+                socket.connect(
+                        new InetSocketAddress(address, port),
+                        Math.toIntExact(request.settings().connectTimeout().toMillis()));
+                socket.startFrequentKeepalives();
+                request.connected().add(socket);
+                rawSocket = socket;
+                sslSocket = socket;
+                return (T) socket;
+            } catch (IOException e) {
+                socket.cut();
+                failure = e;
+            }
+        }
+        throw failure;
     }
 
     @Override
     @SuppressWarnings({"unchecked", "TypeParameterUnusedInFormals"}) // the driver's signature; it expects a Socket
     public <T extends Closeable> T performTlsHandshake(SocketConnection connection, ServerSession session, Log log)
             throws IOException {
-        Properties properties = connection.getPropertySet().exposeAsProperties();
-        boolean skipVerify = Boolean.parseBoolean(properties.getProperty(SKIP_VERIFY));
-        SSLSocket socket = (SSLSocket)
-                context(properties, skipVerify).getSocketFactory().createSocket(rawSocket, host, port, true);
-        if (!skipVerify) {
+        StoreSettings.Tls tls = request.settings().tls();
+        if (!tls.required()) {
+            return super.performTlsHandshake(connection, session, log);
+        }
+        SSLSocket socket = (SSLSocket) context(tls).getSocketFactory().createSocket(rawSocket, host, port, true);
+        if (!tls.skipVerify()) {
             SSLParameters parameters = socket.getSSLParameters();
             parameters.setEndpointIdentificationAlgorithm("HTTPS");
             socket.setSSLParameters(parameters);
@@ -55,21 +117,19 @@ public final class BackendSocketFactory extends StandardSocketFactory {
         return (T) socket;
     }
 
-    private static SSLContext context(Properties properties, boolean skipVerify) throws SSLException {
+    private static SSLContext context(StoreSettings.Tls tls) throws SSLException {
         try {
             return TlsContexts.of(
-                    file(properties, CERTIFICATE)
-                            .flatMap(certificate -> file(properties, KEY)
+                    file(tls.certificate())
+                            .flatMap(certificate -> file(tls.privateKey())
                                     .map(key -> TlsContexts.identity(certificate, key, PassphrasePrompt::entered))),
-                    TlsContexts.trust(file(properties, CA), skipVerify));
+                    TlsContexts.trust(file(tls.ca()), tls.skipVerify()));
         } catch (IllegalArgumentException e) {
             throw new SSLException(e.getMessage(), e);
         }
     }
 
-    private static Optional<Path> file(Properties properties, String name) {
-        return Optional.of(properties.getProperty(name, ""))
-                .filter(text -> !text.isEmpty())
-                .map(Path::of);
+    private static Optional<Path> file(String name) {
+        return Optional.of(name).filter(text -> !text.isEmpty()).map(Path::of);
     }
 }

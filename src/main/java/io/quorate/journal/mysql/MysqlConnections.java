@@ -8,10 +8,14 @@ import io.quorate.journal.store.JournalException;
 import io.quorate.journal.store.MysqlUrl;
 import io.quorate.journal.store.StoreSettings;
 import java.sql.Connection;
-import java.sql.DriverManager;
 import java.sql.SQLException;
 import java.sql.Statement;
+import java.time.Duration;
 import java.util.Properties;
+import java.util.concurrent.Executor;
+import java.util.concurrent.SynchronousQueue;
+import java.util.concurrent.ThreadPoolExecutor;
+import java.util.concurrent.TimeUnit;
 import javax.net.ssl.SSLException;
 import javax.sql.DataSource;
 import org.slf4j.Logger;
@@ -24,10 +28,40 @@ public final class MysqlConnections {
 
     private static final int UNKNOWN_DATABASE = 1049;
 
+    /** The server ends an idle writing connection after this, so that the locks of a vanished host do not last for hours. */
+    private static final Duration WRITER_IDLE_LIMIT = Duration.ofSeconds(30);
+
+    private static final Executor THREADS =
+            new ThreadPoolExecutor(0, Integer.MAX_VALUE, 5, TimeUnit.SECONDS, new SynchronousQueue<>(), task -> {
+                Thread thread = new Thread(task, "backend-login");
+                thread.setDaemon(true);
+                return thread;
+            });
+
     private final StoreSettings.Mysql settings;
+    private final BackendAddress address;
+    private final BackendHandshake handshake;
+    private final BackendLogins logins;
+    private final LostConnections lost;
 
     public MysqlConnections(StoreSettings.Mysql settings) {
         this.settings = settings;
+        this.address =
+                new BackendAddress(MysqlUrl.parse(settings.url()).authority().replaceFirst(":\\d+$", ""));
+        this.handshake = new BackendHandshake(settings, address);
+        this.logins = loginsBy(this::logIn);
+        this.lost = new LostConnections(logins::open, THREADS, settings.socketTimeout());
+    }
+
+    private BackendLogins loginsBy(BackendLogins.Handshake login) {
+        return new BackendLogins(
+                address, login, THREADS, settings.connectTimeout().plus(settings.socketTimeout()));
+    }
+
+    private BackendConnection logIn(BackendAddress.Route route) throws SQLException {
+        BackendConnection connection = handshake.run(route, properties());
+        lost.killClosed(connection.jdbc());
+        return connection;
     }
 
     /** For messages. */
@@ -50,7 +84,9 @@ public final class MysqlConnections {
             withoutSchema.setProperty("dbname", "");
             String schema = ConnectionUrl.getConnectionUrlInstance(settings.url(), new Properties())
                     .getDatabase();
-            try (Connection connection = open(withoutSchema, false);
+            try (Connection connection = loginsBy(route -> handshake.run(route, withoutSchema))
+                            .open()
+                            .jdbc();
                     Statement statement = connection.createStatement()) {
                 statement.execute("CREATE DATABASE IF NOT EXISTS `" + schema.replace("`", "``") + "`");
             }
@@ -60,22 +96,31 @@ public final class MysqlConnections {
 
     /** In autocommit mode, at REPEATABLE READ. */
     public Connection open() throws SQLException {
-        return open(properties(), false);
+        BackendConnection connection = logins.open();
+        lost.add(connection);
+        return connection.jdbc();
     }
 
-    /** Without autocommit, at READ COMMITTED. */
+    /** As {@link #open}, for a caller that reconnects: a statement fails within seconds if the network lost the connection. */
+    public Connection openWatched() throws SQLException {
+        Connection connection = open();
+        setWatched(connection, true);
+        return connection;
+    }
+
+    void setWatched(Connection connection, boolean isWatched) {
+        lost.setWatched(connection, isWatched);
+    }
+
+    /** Watched, without autocommit, at READ COMMITTED. The caller must use it at every renewal interval. */
     Connection openForWriting() throws SQLException {
-        return open(properties(), true);
-    }
-
-    private Connection open(Properties properties, boolean isForWriting) throws SQLException {
-        Connection connection = DriverManager.getConnection(settings.url(), properties);
+        Connection connection = openWatched();
         try (Statement statement = connection.createStatement()) {
-            SessionSetup.forBackend(connection, settings.lockWaitTimeout());
-            if (isForWriting) {
-                statement.execute("SET SESSION TRANSACTION ISOLATION LEVEL READ COMMITTED");
-                connection.setAutoCommit(false);
-            }
+            long idleSeconds = Math.max(
+                    WRITER_IDLE_LIMIT.toSeconds(), 6 * settings.renewInterval().toSeconds());
+            statement.execute("SET SESSION wait_timeout = " + idleSeconds);
+            statement.execute("SET SESSION TRANSACTION ISOLATION LEVEL READ COMMITTED");
+            connection.setAutoCommit(false);
             return connection;
         } catch (SQLException e) {
             cut(connection);
@@ -98,10 +143,6 @@ public final class MysqlConnections {
         Properties all = SessionSetup.backendProperties();
         all.setProperty("user", settings.user());
         all.setProperty("password", settings.password().text());
-        all.setProperty(
-                "connectTimeout", Long.toString(settings.connectTimeout().toMillis()));
-        all.setProperty("socketTimeout", Long.toString(settings.socketTimeout().toMillis()));
-        all.setProperty("tcpKeepAlive", "true");
         // Binary protocol: payloads are sent as they are, not escaped into text of up to twice the size.
         all.setProperty("useServerPrepStmts", "true");
         // Otherwise the driver hides any error from preparing a statement. Galera reports an aborted transaction that
@@ -113,7 +154,6 @@ public final class MysqlConnections {
         if (settings.maxPacketBytes() > 0) {
             all.setProperty("maxAllowedPacket", Integer.toString(MysqlServerCheck.packetLimit(settings)));
         }
-        BackendSocketFactory.configure(all, settings.tls());
         return all;
     }
 
@@ -138,6 +178,7 @@ public final class MysqlConnections {
     /** Closes the socket at once, whatever the server is doing. */
     public static void cut(Connection connection) {
         try {
+            BackendSocketFactory.cutSocket(connection);
             connection.abort(Runnable::run);
         } catch (SQLException e) {
             LOG.debug("Failed to abort a connection; the server will time it out", e);

@@ -11,6 +11,7 @@ import java.sql.Connection;
 import java.sql.SQLException;
 import java.time.Duration;
 import java.util.Optional;
+import java.util.concurrent.locks.LockSupport;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -18,11 +19,16 @@ import org.slf4j.LoggerFactory;
 /**
  * A journal in a schema of a MySQL-compatible server (MySQL 5.7 and later, MariaDB), InnoDB. One writer: a named lock of
  * the server keeps a second one out, and every write transaction checks that nobody has taken over since. A transaction
- * that failed is never repeated, and its connection never used again. Reasons for the settings: docs/internals/adr/0004.
+ * that failed after its first change is never repeated, and its connection never used again. Reasons for the settings: docs/internals/adr/0004.
  */
 public final class MysqlStore implements JournalStore {
 
     private static final Logger LOG = LoggerFactory.getLogger(MysqlStore.class);
+
+    /** Long enough for the backend's name to move, and short enough for another node to take over soon. */
+    private static final Duration RECONNECT_WITHIN = Duration.ofSeconds(5);
+
+    private static final Duration RECONNECT_PAUSE = Duration.ofMillis(200);
 
     /** What is there only while the store is open. */
     private record Open(MysqlOwnership ownership, HikariDataSource readers, int largestPayload) {}
@@ -98,9 +104,7 @@ public final class MysqlStore implements JournalStore {
         Open store = opened();
         boolean done = false;
         try {
-            Session session = writer();
-            MysqlServerCheck.rejectReadOnly(session, settings.mysql());
-            store.ownership().verify(session);
+            Session session = begin(store.ownership());
             T result = work.run(session);
             session.connection().commit();
             done = true;
@@ -110,6 +114,34 @@ public final class MysqlStore implements JournalStore {
         } finally {
             if (!done) {
                 dropWriter();
+            }
+        }
+    }
+
+    /** Nothing is written yet, so a connection that turns out to be lost can be replaced without failing the write. */
+    private Session begin(MysqlOwnership ownership) throws SQLException {
+        long deadline = System.nanoTime() + settings.mysql().socketTimeout().toNanos();
+        while (true) {
+            boolean isReused = writer != null;
+            try {
+                Session session = writer();
+                connections.setWatched(session.connection(), true);
+                MysqlServerCheck.rejectReadOnly(session, settings.mysql());
+                ownership.verify(session);
+                // From here on, giving the connection up would fail the write.
+                connections.setWatched(session.connection(), false);
+                return session;
+            } catch (SQLException e) {
+                dropWriter();
+                long now = System.nanoTime();
+                boolean isConnectionError = String.valueOf(e.getSQLState()).startsWith("08");
+                if (now - deadline >= 0 || !(isReused || isConnectionError)) {
+                    throw e;
+                }
+                deadline = now + Math.min(deadline - now, RECONNECT_WITHIN.toNanos());
+                if (!isReused) {
+                    LockSupport.parkNanos(RECONNECT_PAUSE.toNanos());
+                }
             }
         }
     }

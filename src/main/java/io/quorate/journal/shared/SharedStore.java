@@ -118,7 +118,7 @@ public final class SharedStore implements JournalStore {
         }
         close();
         try {
-            Session fresh = new Session(connections.open());
+            Session fresh = new Session(connections.openWatched());
             session = fresh;
             configure(fresh);
             fresh.execute("SET SESSION wait_timeout = %1$s, net_read_timeout = %1$s".formatted(idleSeconds));

@@ -1,23 +1,20 @@
 package io.quorate.kv.zookeeper;
 
-import java.util.EnumSet;
-import java.util.Set;
 import io.quorate.kv.Contest;
 import io.quorate.kv.KeyValueStore;
 import io.quorate.kv.Publication;
 import io.quorate.kv.StoreException;
 import io.quorate.kv.Written;
 import java.nio.charset.StandardCharsets;
-import java.time.Duration;
 import java.util.ArrayList;
+import java.util.EnumSet;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import org.apache.curator.framework.CuratorFramework;
-import org.apache.curator.framework.CuratorFrameworkFactory;
 import org.apache.curator.framework.api.transaction.CuratorOp;
-import org.apache.curator.retry.RetryOneTime;
 import org.apache.zookeeper.KeeperException;
 import org.apache.zookeeper.data.Stat;
 
@@ -114,7 +111,8 @@ public final class ZooKeeperStore implements KeyValueStore {
         return new Present(values, stampVersion);
     }
 
-    private static Optional<Written> transact(CuratorFramework client, Publication publication, Present present) throws Exception {
+    private static Optional<Written> transact(CuratorFramework client, Publication publication, Present present)
+            throws Exception {
         String base = path(publication.base());
         String parent = base.substring(0, base.lastIndexOf('/'));
         if (!parent.isEmpty() && client.checkExists().forPath(parent) == null) {

@@ -2,6 +2,7 @@ package io.quorate.mysql.connection;
 
 import com.mysql.cj.jdbc.NonRegisteringDriver;
 import io.quorate.connector.SessionSetup;
+import io.quorate.connector.TlsBackoff;
 import io.quorate.model.InstanceKey;
 import io.quorate.mysql.Accounts;
 import io.quorate.mysql.Settings;

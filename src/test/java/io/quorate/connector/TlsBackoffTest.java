@@ -1,4 +1,4 @@
-package io.quorate.mysql.connection;
+package io.quorate.connector;
 
 import static org.assertj.core.api.Assertions.assertThat;
 

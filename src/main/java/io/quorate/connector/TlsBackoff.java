@@ -1,4 +1,4 @@
-package io.quorate.mysql.connection;
+package io.quorate.connector;
 
 import io.quorate.model.InstanceKey;
 import java.util.Map;
@@ -10,7 +10,7 @@ import javax.net.ssl.SSLException;
  * Spaces out TLS handshakes that keep failing, since each counts towards {@code max_connect_errors}. The pauses grow
  * without a cap, so the default limit of 100 is never reached. Thread-safe.
  */
-final class TlsBackoff {
+public final class TlsBackoff {
 
     private static final int IMMEDIATE_RETRIES = 3;
     private static final double GROWTH = 1.25;
@@ -20,12 +20,12 @@ final class TlsBackoff {
 
     private record Streak(int count, long lastAt, String reason) {}
 
-    TlsBackoff(LongSupplier nanoTime) {
+    public TlsBackoff(LongSupplier nanoTime) {
         this.nanoTime = nanoTime;
     }
 
     /** Repeats the last failure if the next handshake is not due yet. */
-    void check(InstanceKey key) throws SSLException {
+    public void check(InstanceKey key) throws SSLException {
         Streak streak = streaks.get(key);
         if (streak == null || streak.count() <= IMMEDIATE_RETRIES) {
             return;
@@ -37,18 +37,18 @@ final class TlsBackoff {
         }
     }
 
-    void failed(InstanceKey key, String reason) {
+    public void failed(InstanceKey key, String reason) {
         streaks.compute(
                 key, (k, last) -> new Streak(last == null ? 1 : last.count() + 1, nanoTime.getAsLong(), reason));
     }
 
     /** A successful login also resets the server's counter. */
-    void succeeded(InstanceKey key) {
+    public void succeeded(InstanceKey key) {
         streaks.remove(key);
     }
 
     /** After a change of the TLS settings. */
-    void reset() {
+    public void reset() {
         streaks.clear();
     }
 }

@@ -1,0 +1,56 @@
+package io.quorate.journal.mysql;
+
+import io.quorate.dns.NameLookups;
+import java.net.InetAddress;
+import java.sql.SQLException;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
+
+/** Resolves the backend's name. While DNS fails, the addresses of the last login apply. Thread-safe. */
+final class BackendAddress {
+
+    private static final NameLookups LOOKUPS = new NameLookups();
+
+    /** The longest wait for DNS when there are addresses to fall back to. */
+    private static final Duration LOOKUP_LIMIT = Duration.ofSeconds(1);
+
+    /** @param requiredServer set for remembered addresses, which another server may have now */
+    record Route(List<InetAddress> addresses, Optional<String> requiredServer) {
+
+        boolean hasSameAddresses(Route other) {
+            return addresses.containsAll(other.addresses) && other.addresses.containsAll(addresses);
+        }
+    }
+
+    private final String host;
+    private volatile Optional<Route> last = Optional.empty();
+
+    BackendAddress(String host) {
+        this.host = host;
+    }
+
+    Route resolve(Duration limit) throws SQLException, InterruptedException {
+        Optional<Route> fallback = last;
+        long nanos = fallback.isPresent() ? LOOKUP_LIMIT.toNanos() : limit.toNanos();
+        try {
+            return new Route(LOOKUPS.addresses(host).get(nanos, TimeUnit.NANOSECONDS), Optional.empty());
+        } catch (ExecutionException | TimeoutException e) {
+            String reason = e instanceof TimeoutException ? "DNS does not answer" : "the name does not resolve";
+            return fallback.orElseThrow(() -> new SQLException(
+                    "cannot find " + host + ": " + reason + "; check MySQLOrchestratorHost", "08001", e));
+        }
+    }
+
+    /** Remembers the route of a login, or rejects a login to the wrong server. */
+    void confirm(Route route, Optional<ServerThread> thread) throws SQLException {
+        Optional<String> server = thread.map(ServerThread::server);
+        if (route.requiredServer().isPresent() && !route.requiredServer().equals(server)) {
+            throw new SQLException(host + " does not resolve, and another server has its last address", "08001");
+        }
+        last = server.map(name -> new Route(route.addresses(), server));
+    }
+}

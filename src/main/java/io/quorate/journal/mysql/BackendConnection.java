@@ -1,0 +1,11 @@
+package io.quorate.journal.mysql;
+
+import java.sql.Connection;
+import java.util.Optional;
+
+/**
+ * A connection to the backend with the socket below it.
+ *
+ * @param thread empty if the server or a proxy does not report it
+ */
+record BackendConnection(Connection jdbc, BackendSocket socket, Optional<ServerThread> thread) {}

@@ -1,0 +1,96 @@
+package io.quorate.journal.mysql;
+
+import io.quorate.connector.SessionSetup;
+import io.quorate.connector.TlsBackoff;
+import io.quorate.journal.mysql.BackendAddress.Route;
+import io.quorate.journal.store.StoreSettings;
+import io.quorate.model.InstanceKey;
+import java.io.File;
+import java.io.IOException;
+import java.sql.Connection;
+import java.sql.SQLException;
+import java.util.List;
+import java.util.Optional;
+import java.util.Properties;
+import java.util.concurrent.atomic.AtomicReference;
+import java.util.stream.Stream;
+import javax.net.ssl.SSLException;
+
+/** One login to the backend, with the session's set-up. Only the TCP connect has a timeout. Thread-safe. */
+final class BackendHandshake {
+
+    /** The backoff distinguishes servers, and this class has only one. */
+    private static final InstanceKey BACKEND = new InstanceKey("backend", 1);
+
+    private final StoreSettings.Mysql settings;
+    private final BackendAddress address;
+    private final TlsBackoff tlsBackoff = new TlsBackoff(System::nanoTime);
+    private final AtomicReference<List<Long>> tlsFileTimes = new AtomicReference<>(List.of());
+
+    BackendHandshake(StoreSettings.Mysql settings, BackendAddress address) {
+        this.settings = settings;
+        this.address = address;
+    }
+
+    BackendConnection run(Route route, Properties properties) throws SQLException {
+        BackendConnection bare = logIn(route, properties);
+        Connection jdbc = bare.jdbc();
+        boolean isReady = false;
+        try {
+            SessionSetup.forBackend(jdbc, settings.lockWaitTimeout());
+            Optional<ServerThread> thread = ServerThread.of(jdbc);
+            address.confirm(route, thread);
+            bare.socket().stopFrequentKeepalives();
+            jdbc.setNetworkTimeout(
+                    Runnable::run, Math.toIntExact(settings.socketTimeout().toMillis()));
+            isReady = true;
+            return new BackendConnection(jdbc, bare.socket(), thread);
+        } catch (IOException e) {
+            throw new SQLException(e.getMessage(), "08S01", e);
+        } finally {
+            if (!isReady) {
+                MysqlConnections.cut(jdbc);
+            }
+        }
+    }
+
+    private BackendConnection logIn(Route route, Properties properties) throws SQLException {
+        List<Long> times = readTlsFileTimes();
+        if (!times.equals(tlsFileTimes.getAndSet(times))) {
+            tlsBackoff.reset();
+        }
+        try {
+            tlsBackoff.check(BACKEND);
+            BackendConnection connection = BackendSocketFactory.connect(settings, properties, route.addresses());
+            tlsBackoff.succeeded(BACKEND);
+            return connection;
+        } catch (SSLException notDue) {
+            throw new SQLException(notDue);
+        } catch (SQLException e) {
+            tlsRejection(e).ifPresent(reason -> tlsBackoff.failed(BACKEND, reason));
+            throw e;
+        }
+    }
+
+    private List<Long> readTlsFileTimes() {
+        StoreSettings.Tls tls = settings.tls();
+        return Stream.of(tls.ca(), tls.certificate(), tls.privateKey())
+                .filter(name -> !name.isEmpty())
+                .map(name -> new File(name).lastModified())
+                .toList();
+    }
+
+    /** Empty unless TLS itself failed: a connection that broke during the handshake may be tried again at once. */
+    private static Optional<String> tlsRejection(SQLException error) {
+        Optional<String> reason = Optional.empty();
+        for (Throwable cause = error; cause != null; cause = cause.getCause()) {
+            String message = String.valueOf(cause.getMessage());
+            if (cause instanceof SSLException || message.startsWith("SSL Connection required")) {
+                reason = reason.or(() -> Optional.of(message));
+            } else if (cause instanceof IOException) {
+                return Optional.empty();
+            }
+        }
+        return reason;
+    }
+}

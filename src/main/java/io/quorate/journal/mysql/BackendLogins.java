@@ -1,0 +1,144 @@
+package io.quorate.journal.mysql;
+
+import io.quorate.journal.mysql.BackendAddress.Route;
+import java.sql.SQLException;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
+import java.util.concurrent.Executor;
+import java.util.concurrent.TimeUnit;
+
+/**
+ * Runs logins in the background, so that a caller can time out without abandoning a handshake. MySQL counts abandoned
+ * handshakes towards {@code max_connect_errors} and then blocks the host.
+ *
+ * <p>The next caller continues to wait for an unfinished login. Another login starts at once if the name has moved, and at
+ * intervals in case a proxy holds the first one. Thread-safe.
+ */
+final class BackendLogins {
+
+    /** Blocks for as long as the server does not reply. */
+    interface Handshake {
+        BackendConnection run(Route route) throws SQLException;
+    }
+
+    private static final Duration RESOLVE_EVERY = Duration.ofMillis(500);
+    private static final Duration RETRY_AFTER = Duration.ofSeconds(4);
+
+    /** Beyond this many unfinished logins the interval doubles, since each takes a connection slot when the server resumes. */
+    private static final int STEADY_RETRIES = 6;
+
+    private static final Duration UNCLAIMED_LIFETIME = Duration.ofSeconds(2);
+
+    private record Login(Route route, long startedAt, CompletableFuture<BackendConnection> result) {}
+
+    private final BackendAddress address;
+    private final Handshake handshake;
+    private final Executor threads;
+    private final Duration timeout;
+
+    /** Oldest first. Guarded by this. */
+    private final List<Login> unclaimed = new ArrayList<>();
+
+    BackendLogins(BackendAddress address, Handshake handshake, Executor threads, Duration timeout) {
+        this.address = address;
+        this.handshake = handshake;
+        this.threads = threads;
+        this.timeout = timeout;
+    }
+
+    BackendConnection open() throws SQLException {
+        long since = System.nanoTime();
+        try {
+            do {
+                Optional<Login> finished = await(address.resolve(timeout), since);
+                if (finished.isPresent()) {
+                    return finished.get().result().join();
+                }
+            } while (System.nanoTime() - since < timeout.toNanos());
+        } catch (CompletionException e) {
+            throw e.getCause() instanceof SQLException sql ? sql : new SQLException(e.getCause());
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+            throw new SQLException("interrupted while logging in", e);
+        }
+        throw new SQLException("no reply to the login for " + timeout.toMillis() + " ms", "08S01");
+    }
+
+    private synchronized Optional<Login> await(Route route, long since) throws InterruptedException {
+        long until = System.nanoTime() + Math.min(RESOLVE_EVERY.toNanos(), timeout.toNanos());
+        while (true) {
+            // An earlier login that failed says nothing about the server's present state.
+            unclaimed.removeIf(login -> login.result().isCompletedExceptionally() && login.startedAt() - since < 0);
+            List<Login> candidates = unclaimed.stream()
+                    .filter(login -> login.route().hasSameAddresses(route))
+                    .toList();
+            Optional<Login> finished =
+                    candidates.stream().filter(login -> login.result().isDone()).findFirst();
+            long left = until - System.nanoTime();
+            if (finished.isPresent() || left <= 0) {
+                finished.ifPresent(this::claim);
+                return finished;
+            }
+            if (isAnotherDue(candidates)) {
+                start(route);
+            }
+            TimeUnit.NANOSECONDS.timedWait(this, left);
+        }
+    }
+
+    private void claim(Login login) {
+        unclaimed.remove(login);
+        if (!login.result().isCompletedExceptionally()) {
+            // The next caller must not wait for a login that a later one has overtaken.
+            unclaimed.stream()
+                    .filter(other -> other.startedAt() - login.startedAt() < 0)
+                    .toList()
+                    .forEach(this::discard);
+        }
+    }
+
+    private static boolean isAnotherDue(List<Login> unfinished) {
+        if (unfinished.isEmpty()) {
+            return true;
+        }
+        double interval = RETRY_AFTER.toNanos() * Math.pow(2, Math.max(0, unfinished.size() - STEADY_RETRIES));
+        return (double) (System.nanoTime()
+                        - unfinished.get(unfinished.size() - 1).startedAt())
+                > interval;
+    }
+
+    private void start(Route route) {
+        Login login = new Login(route, System.nanoTime(), new CompletableFuture<>());
+        unclaimed.add(login);
+        threads.execute(() -> {
+            try {
+                login.result().complete(handshake.run(route));
+            } catch (SQLException | RuntimeException e) {
+                login.result().completeExceptionally(e);
+            }
+            synchronized (this) {
+                notifyAll();
+            }
+            CompletableFuture.delayedExecutor(UNCLAIMED_LIFETIME.toMillis(), TimeUnit.MILLISECONDS, threads)
+                    .execute(() -> discard(login));
+        });
+    }
+
+    private synchronized void discard(Login login) {
+        if (unclaimed.remove(login)) {
+            var unused = login.result().thenAcceptAsync(BackendLogins::close, threads);
+        }
+    }
+
+    private static void close(BackendConnection connection) {
+        try {
+            connection.jdbc().close();
+        } catch (SQLException e) {
+            connection.socket().cut();
+        }
+    }
+}

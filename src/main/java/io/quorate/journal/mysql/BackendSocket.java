@@ -1,0 +1,101 @@
+package io.quorate.journal.mysql;
+
+import java.io.FilterInputStream;
+import java.io.FilterOutputStream;
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.OutputStream;
+import java.net.Socket;
+import java.net.SocketOption;
+import java.net.SocketTimeoutException;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.OptionalLong;
+import jdk.net.ExtendedSocketOptions;
+
+/** A socket that tells other threads how long it has been waiting for the server. */
+final class BackendSocket extends Socket {
+
+    /** A large write is split, so that its progress is visible. */
+    private static final int WRITE_BYTES = 65_536;
+
+    private static final Map<SocketOption<Integer>, Integer> FREQUENT_KEEPALIVES = Map.of(
+            ExtendedSocketOptions.TCP_KEEPIDLE, 1,
+            ExtendedSocketOptions.TCP_KEEPINTERVAL, 1,
+            ExtendedSocketOptions.TCP_KEEPCOUNT, 10);
+
+    private final Map<SocketOption<Integer>, Integer> defaults = new HashMap<>();
+    private volatile OptionalLong waitingSince = OptionalLong.empty();
+
+    /** The {@link System#nanoTime} at which the current read or write began. */
+    OptionalLong waitingSince() {
+        return waitingSince;
+    }
+
+    /** Makes a read without a timeout end when the server's host disappears. A paused server's kernel still answers. */
+    void startFrequentKeepalives() throws IOException {
+        for (Map.Entry<SocketOption<Integer>, Integer> option : FREQUENT_KEEPALIVES.entrySet()) {
+            if (supportedOptions().contains(option.getKey())) {
+                defaults.put(option.getKey(), getOption(option.getKey()));
+                setOption(option.getKey(), option.getValue());
+            }
+        }
+    }
+
+    void stopFrequentKeepalives() throws IOException {
+        for (Map.Entry<SocketOption<Integer>, Integer> option : defaults.entrySet()) {
+            setOption(option.getKey(), option.getValue());
+        }
+    }
+
+    /** Closes the socket, which fails the read or write that waits on it. */
+    void cut() {
+        try {
+            close();
+        } catch (IOException e) {
+            // The descriptor is released either way.
+        }
+    }
+
+    @Override
+    public InputStream getInputStream() throws IOException {
+        return new FilterInputStream(super.getInputStream()) {
+            @Override
+            public int read() throws IOException {
+                byte[] one = new byte[1];
+                return read(one, 0, 1) < 0 ? -1 : Byte.toUnsignedInt(one[0]);
+            }
+
+            @Override
+            public int read(byte[] bytes, int offset, int length) throws IOException {
+                waitingSince = OptionalLong.of(System.nanoTime());
+                try {
+                    return in.read(bytes, offset, length);
+                } catch (SocketTimeoutException e) {
+                    // The driver closes the connection next, and with TLS that would wait for another timeout.
+                    cut();
+                    throw e;
+                } finally {
+                    waitingSince = OptionalLong.empty();
+                }
+            }
+        };
+    }
+
+    @Override
+    public OutputStream getOutputStream() throws IOException {
+        return new FilterOutputStream(super.getOutputStream()) {
+            @Override
+            public void write(byte[] bytes, int offset, int length) throws IOException {
+                try {
+                    for (int done = 0; done < length; done += WRITE_BYTES) {
+                        waitingSince = OptionalLong.of(System.nanoTime());
+                        out.write(bytes, offset + done, Math.min(WRITE_BYTES, length - done));
+                    }
+                } finally {
+                    waitingSince = OptionalLong.empty();
+                }
+            }
+        };
+    }
+}

@@ -1,0 +1,70 @@
+package io.quorate.journal.mysql;
+
+import io.quorate.journal.store.Session;
+import java.sql.Connection;
+import java.sql.ResultSet;
+import java.sql.SQLException;
+import java.sql.Statement;
+import java.util.Optional;
+
+/**
+ * The server's end of a connection.
+ *
+ * @param server the server's host name, port and {@code server_id}
+ * @param client the client's address and port, which tell a reused ID apart after a restart of the server
+ */
+record ServerThread(String server, long id, String client) {
+
+    enum State {
+        WORKING,
+        IDLE,
+        /** It has ended, or the question went to another server. */
+        ABSENT
+    }
+
+    private static final int UNKNOWN_THREAD = 1094;
+
+    private static final String SELECT = "SELECT CONCAT(@@hostname, ':', @@port, '/', @@server_id), ID, HOST, COMMAND"
+            + " FROM information_schema.PROCESSLIST WHERE ID = ";
+
+    /** Empty if the server refuses the query. */
+    static Optional<ServerThread> of(Connection connection) throws SQLException {
+        try (Statement statement = connection.createStatement();
+                ResultSet rows = statement.executeQuery(SELECT + "CONNECTION_ID()")) {
+            return rows.next() ? Optional.of(read(rows)) : Optional.empty();
+        } catch (SQLException e) {
+            if (connection.isClosed()) {
+                throw e;
+            }
+            return Optional.empty();
+        }
+    }
+
+    private static ServerThread read(ResultSet row) throws SQLException {
+        return new ServerThread(String.valueOf(row.getString(1)), row.getLong(2), String.valueOf(row.getString(3)));
+    }
+
+    /** @param other a connection of the same account, which needs no privilege to see this one */
+    State state(Connection other) throws SQLException {
+        try (Statement statement = other.createStatement();
+                ResultSet rows = statement.executeQuery(SELECT + id)) {
+            if (!rows.next() || !read(rows).equals(this)) {
+                return State.ABSENT;
+            }
+            return "Sleep".equals(rows.getString(4)) ? State.IDLE : State.WORKING;
+        }
+    }
+
+    /** Ends the thread, which releases its locks, unless it is running a statement that could be a commit. */
+    void killIfIdle(Connection other) throws SQLException {
+        try {
+            if (state(other) == State.IDLE) {
+                new Session(other).execute("KILL " + id);
+            }
+        } catch (SQLException e) {
+            if (e.getErrorCode() != UNKNOWN_THREAD) {
+                throw e;
+            }
+        }
+    }
+}

@@ -1,0 +1,150 @@
+package io.quorate.cluster;
+
+import io.quorate.sandbox.TcpRelay;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+
+/**
+ * A host for one node, with its own network namespace, host name and resolver files. Its DNS server never answers, so
+ * names resolve only while the private hosts file lists them.
+ */
+final class IsolatedHost implements Network {
+
+    /** The name under which the node reaches the test's servers. */
+    static final String SERVERS = "servers.quorate.test";
+
+    private static final String ENTER = "mount --bind \"$0/hosts\" /etc/hosts"
+            + " && mount --bind \"$0/resolv.conf\" /etc/resolv.conf && hostname isolated-node && exec \"$@\"";
+
+    private final NamespaceNetwork network = NamespaceNetwork.open(1);
+    private final Path folder;
+    private final List<TcpRelay> relays = new ArrayList<>();
+    private final List<String> addresses =
+            List.of(network.hostAddress(), network.hostAddress().replaceFirst("254$", "253"));
+    private int current;
+    private String ownName = "isolated-node";
+
+    IsolatedHost(Path folder) throws IOException {
+        this.folder = folder;
+        String bridge =
+                Commands.run("ip", "-o", "addr", "show", "to", addresses.get(0)).split("\\s+")[1];
+        Commands.run("ip", "addr", "add", addresses.get(1) + "/25", "dev", bridge);
+        Files.writeString(folder.resolve("resolv.conf"), "nameserver 127.0.0.1\noptions timeout:30 attempts:5\n");
+        inside(
+                "nft",
+                "add table inet host; add chain inet host dns { type filter hook input priority 0; };"
+                        + " add rule inet host dns udp dport 53 drop;"
+                        + " add chain inet host in { type filter hook input priority 0; };"
+                        + " add chain inet host out { type filter hook output priority 0; }");
+        resolve(true);
+    }
+
+    /** Serves a loopback port of this machine at both addresses that {@link #SERVERS} can have. */
+    void expose(int port, int loopbackPort) throws IOException {
+        for (String address : addresses) {
+            relays.add(new TcpRelay(address, port, loopbackPort));
+        }
+    }
+
+    String serversAddress() {
+        return addresses.get(current);
+    }
+
+    /** With false, lookups of {@link #SERVERS} go to the silent DNS server. */
+    void resolve(boolean isListed) {
+        try {
+            // Written in place, because a bind mount keeps showing a file that was replaced.
+            Files.writeString(
+                    folder.resolve("hosts"),
+                    "127.0.0.1 localhost " + ownName + "\n"
+                            + (isListed ? serversAddress() + " " + SERVERS + "\n" : ""));
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+    }
+
+    /** Sends lookups of the host's own name to the silent DNS server. */
+    void unlistOwnName() {
+        ownName = "";
+        resolve(true);
+    }
+
+    /** Moves the name to the other address. The old one goes silent. */
+    void moveServers() {
+        heal();
+        dropServerTraffic();
+        current = 1 - current;
+        resolve(true);
+    }
+
+    void dropServerTraffic() {
+        drop("in", "ip saddr " + serversAddress() + " tcp dport != " + httpPort());
+        drop("out", "ip daddr " + serversAddress() + " tcp sport != " + httpPort());
+    }
+
+    /** Drops the packets of the open connections only, as a NAT gateway that lost its state does. */
+    void dropOpenConnections() {
+        Matcher ports = Pattern.compile(":(\\d+)\\s+\\S+:\\d+").matcher(connections("-tnH"));
+        while (ports.find()) {
+            drop("in", "tcp dport " + ports.group(1));
+            drop("out", "tcp sport " + ports.group(1));
+        }
+    }
+
+    void resetConnections() {
+        connections("-KtnH");
+    }
+
+    private String connections(String options) {
+        return inside("ss", options, "state", "established", "sport", "!=", ":" + httpPort());
+    }
+
+    private void drop(String chain, String packets) {
+        inside("nft", "add rule inet host " + chain + " " + packets + " drop");
+    }
+
+    void heal() {
+        inside("nft", "flush chain inet host in; flush chain inet host out");
+    }
+
+    private String inside(String... command) {
+        List<String> whole = new ArrayList<>(network.places().get(0).prefix());
+        whole.addAll(List.of(command));
+        return Commands.run(whole.toArray(String[]::new));
+    }
+
+    @Override
+    public List<Place> places() {
+        Place place = network.places().get(0);
+        List<String> prefix = new ArrayList<>(place.prefix());
+        prefix.addAll(List.of("unshare", "--mount", "--uts", "sh", "-c", ENTER, folder.toString()));
+        return List.of(new Place(place.inner(), place.outer(), prefix));
+    }
+
+    @Override
+    public int httpPort() {
+        return network.httpPort();
+    }
+
+    @Override
+    public int raftPort() {
+        return network.raftPort();
+    }
+
+    @Override
+    public void close() {
+        try (network) {
+            for (TcpRelay relay : relays) {
+                relay.close();
+            }
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+    }
+}

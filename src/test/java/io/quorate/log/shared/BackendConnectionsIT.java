@@ -1,0 +1,144 @@
+package io.quorate.log.shared;
+
+import static io.quorate.log.ReplicatedLogContract.until;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.quorate.journal.mysql.MysqlConnections;
+import io.quorate.journal.mysql.MysqlStore;
+import io.quorate.journal.shared.SharedStore;
+import io.quorate.journal.store.JournalException;
+import io.quorate.sandbox.SandboxServer;
+import io.quorate.sandbox.ServerDistribution;
+import io.quorate.sandbox.TcpRelay;
+import io.quorate.sandbox.TestServers;
+import java.io.IOException;
+import java.sql.SQLException;
+import java.time.Duration;
+import java.util.Map;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Test;
+
+/** What a node's connections leave behind on a backend that is paused, slow or cut off. */
+class BackendConnectionsIT {
+
+    private static final ServerDistribution VERSION = ServerDistribution.MYSQL_8_0;
+
+    /** Its own, because the tests pause it and read its global counters. */
+    @SuppressWarnings("NullAway.Init") // set before the first test
+    private static SandboxServer server;
+
+    private final SharedLogs logs = new SharedLogs(server::execute);
+
+    @BeforeAll
+    static void start() {
+        server = TestServers.sandbox(VERSION).start(VERSION);
+    }
+
+    @AfterAll
+    static void stop() {
+        server.close();
+    }
+
+    @Test
+    void aPausedBackendCountsNoHandshakeErrors() {
+        server.execute("CREATE DATABASE " + logs.schema);
+        SharedStore store = store(server.port(), Map.of("connect-timeout", "100ms", "socket-timeout", "100ms"));
+        long aborted = status("Aborted_connects");
+        long connections = status("Connections");
+        server.pause();
+        try {
+            for (int i = 0; i < 12; i++) {
+                assertThatThrownBy(store::connect).isInstanceOf(JournalException.class);
+            }
+        } finally {
+            server.resume();
+        }
+        until(() -> connects(store));
+        store.close();
+        assertThat(status("Aborted_connects")).isEqualTo(aborted);
+        assertThat(status("Connections") - connections).isLessThan(12);
+    }
+
+    @Test
+    void anUntrustedCertificateCausesFewFailedHandshakes() {
+        MysqlConnections connections = new MysqlConnections(
+                logs.settings(server.port(), Map.of("tls.required", true)).mysql());
+        long before = status("Ssl_accepts");
+        for (int i = 0; i < 40; i++) {
+            assertThatThrownBy(connections::open).isInstanceOf(SQLException.class);
+        }
+        assertThat(status("Ssl_accepts") - before).isBetween(1L, 20L);
+    }
+
+    @Test
+    void aSlowStatementKeepsItsConnection() {
+        SharedStore store = store(server.port(), Map.of("socket-timeout", "2m"));
+        store.open();
+        store.connect();
+        assertThat(store.<String>run(session -> session.text("SELECT SLEEP(5)")))
+                .isEqualTo("0");
+        store.close();
+    }
+
+    @Test
+    void aLostConnectionReleasesItsRowLocksOnTheServer() throws IOException {
+        try (TcpRelay link = new TcpRelay("127.0.0.1", 0, server.port())) {
+            SharedStore store = store(link.port(), Map.of("socket-timeout", "1h"));
+            store.open();
+            store.connect();
+            String id = store.run(session -> {
+                session.execute("START TRANSACTION");
+                session.text("SELECT epoch FROM journal_lease FOR UPDATE");
+                return session.text("SELECT CONNECTION_ID()");
+            });
+            link.loseOpenConnections();
+            store.close();
+            until(() -> connects(store));
+            until(() -> server.queryOne("SELECT ID FROM information_schema.PROCESSLIST WHERE ID = " + id)
+                    .isEmpty());
+            store.close();
+        }
+    }
+
+    @Test
+    void aJournalWritesOnANewConnectionWhenTheIdleOneIsLost() throws IOException {
+        try (TcpRelay link = new TcpRelay("127.0.0.1", 0, server.port())) {
+            MysqlStore store = new MysqlStore(logs.settings(link.port(), Map.of("socket-timeout", "1m")));
+            store.open();
+            String first = store.write(session -> session.text("SELECT CONNECTION_ID()"));
+            link.closeOpenConnections();
+            String second = store.write(session -> session.text("SELECT CONNECTION_ID()"));
+            store.keepAlive();
+            link.loseOpenConnections();
+            String third = store.write(session -> session.text("SELECT CONNECTION_ID()"));
+            assertThat(second).isNotEqualTo(first).isNotEqualTo(third);
+
+            // The lock moves to a new connection too, and closing the store gives it up.
+            store.keepAlive();
+            store.close();
+            MysqlStore next = new MysqlStore(logs.settings(server.port(), Map.of()));
+            next.open();
+            next.close();
+        }
+    }
+
+    private SharedStore store(int port, Map<String, ?> overrides) {
+        return new SharedStore(logs.settings(port, overrides).mysql(), Duration.ofHours(1));
+    }
+
+    private static boolean connects(SharedStore store) {
+        try {
+            store.connect();
+            return true;
+        } catch (JournalException notYet) {
+            return false;
+        }
+    }
+
+    private static long status(String name) {
+        return Long.parseLong(server.queryColumn("SHOW GLOBAL STATUS LIKE '" + name + "'", "Value")
+                .orElseThrow());
+    }
+}

@@ -1,0 +1,92 @@
+package io.quorate.sandbox;
+
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.net.ServerSocket;
+import java.net.Socket;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+
+/** Makes a loopback port available at another address, such as one that a network namespace reaches. */
+public final class TcpRelay implements AutoCloseable {
+
+    private final ServerSocket listener = new ServerSocket();
+    private final Set<Socket> sockets = ConcurrentHashMap.newKeySet();
+    private final Set<Socket> lost = ConcurrentHashMap.newKeySet();
+
+    public TcpRelay(String address, int port, int targetPort) throws IOException {
+        listener.setReuseAddress(true);
+        listener.bind(new InetSocketAddress(address, port));
+        inBackground(() -> {
+            while (!listener.isClosed()) {
+                accept(targetPort);
+            }
+        });
+    }
+
+    private void accept(int targetPort) {
+        try {
+            Socket client = listener.accept();
+            sockets.add(client);
+            Socket server = new Socket(InetAddress.getLoopbackAddress(), targetPort);
+            sockets.add(server);
+            inBackground(() -> copy(client, server));
+            inBackground(() -> copy(server, client));
+        } catch (IOException closed) {
+            // The caller's loop ends when the listener is closed.
+        }
+    }
+
+    private void copy(Socket from, Socket to) {
+        try {
+            to.setTcpNoDelay(true);
+            byte[] buffer = new byte[16_384];
+            for (int count = from.getInputStream().read(buffer);
+                    count > 0 && !lost.contains(from);
+                    count = from.getInputStream().read(buffer)) {
+                to.getOutputStream().write(buffer, 0, count);
+            }
+        } catch (IOException ended) {
+            // Handled like an orderly end.
+        }
+        if (!lost.contains(from)) {
+            close(from);
+            close(to);
+        }
+    }
+
+    /** From now on the open connections carry nothing, not even their end. New ones work. */
+    public void loseOpenConnections() {
+        lost.addAll(sockets);
+    }
+
+    public void closeOpenConnections() {
+        sockets.forEach(this::close);
+    }
+
+    private void close(Socket socket) {
+        try (socket) {
+            sockets.remove(socket);
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+    }
+
+    public int port() {
+        return listener.getLocalPort();
+    }
+
+    private static void inBackground(Runnable work) {
+        Thread thread = new Thread(work, "tcp-relay");
+        thread.setDaemon(true);
+        thread.start();
+    }
+
+    @Override
+    public void close() throws IOException {
+        listener.close();
+        closeOpenConnections();
+    }
+}
