@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.locks.LockSupport;
@@ -100,5 +101,12 @@ class LinkHealingIT {
         group.await(deaf + " is healthy", BEFORE_NEXT_RETRANSMISSION, deaf::isHealthy);
         assertThat(keys.read(deaf, "partition")).isEqualTo("1");
         group.assertUndisturbedSince(term);
+        group.await("only two connections from each peer are left", () -> inboundConnections(deaf) == 4);
+    }
+
+    private long inboundConnections(ClusterNode node) {
+        List<String> command = new ArrayList<>(network.places().get(node.number()).prefix());
+        command.addAll(List.of("ss", "-Htn", "state", "established", "sport = :" + network.raftPort()));
+        return Commands.run(command.toArray(String[]::new)).lines().count();
     }
 }

@@ -1,6 +1,8 @@
 package io.quorate.http.routing;
 
 import akka.actor.typed.ActorSystem;
+import akka.event.Logging;
+import akka.event.LoggingAdapter;
 import akka.http.javadsl.ConnectionContext;
 import akka.http.javadsl.Http;
 import akka.http.javadsl.HttpsConnectionContext;
@@ -29,6 +31,7 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicReference;
 import scala.concurrent.duration.FiniteDuration;
 
 /**
@@ -67,6 +70,10 @@ public final class LeaderProxy {
     private static final int MOST_WAITING = 1024;
     private static final long LONGEST_CATCH_UP_MILLIS = 500;
 
+    /** Akka HTTP keeps a separate connection pool for each logger instance, and closes a pool that is no longer used. */
+    private record PoolKey(long term, LoggingAdapter log) {}
+
+    private final AtomicReference<Optional<PoolKey>> poolKey = new AtomicReference<>(Optional.empty());
     private final ActorSystem<?> system;
     private final LocalMember seat;
     private final ConnectionPoolSettings pool;
@@ -118,6 +125,7 @@ public final class LeaderProxy {
             return unavailable(status.removed().get());
         }
         if (status.leader().isEmpty()) {
+            poolKey.set(Optional.empty());
             return unavailable("no leader is known; this node is a "
                     + status.role().toLowerCase(Locale.ROOT) + " in term " + status.term());
         }
@@ -129,16 +137,28 @@ public final class LeaderProxy {
         if (uri.isEmpty()) {
             return unavailable("the leader is " + status.leader().get() + ", but its HTTP address is not known yet");
         }
-        return send(rewritten(request, uri.get(), status.self()), uri.get(), isChange);
+        return send(rewritten(request, uri.get(), status.self()), uri.get(), poolFor(status.term()), isChange);
+    }
+
+    /**
+     * Starts a new pool in each term, and after this node was without a leader. The earlier connections may lead to an address
+     * that the leader has left, or be taken by requests that TCP retransmits for minutes.
+     */
+    private LoggingAdapter poolFor(long term) {
+        return poolKey.updateAndGet(current -> current.filter(key -> key.term() == term)
+                        .or(() -> Optional.of(new PoolKey(
+                                term, Logging.getLogger(system.classicSystem(), system.classicSystem())))))
+                .orElseThrow()
+                .log();
     }
 
     private static CompletionStage<HttpResponse> unavailable(String why) {
         return CompletableFuture.failedFuture(new LogUnavailable(why));
     }
 
-    private CompletionStage<HttpResponse> send(HttpRequest passed, String leaderUri, boolean isChange) {
+    private CompletionStage<HttpResponse> send(HttpRequest passed, String leaderUri, LoggingAdapter poolLog, boolean isChange) {
         return Http.get(system)
-                .singleRequest(passed, tls, pool, system.classicSystem().log())
+                .singleRequest(passed, tls, pool, poolLog)
                 .exceptionallyCompose(failure -> CompletableFuture.failedFuture(explained(failure, leaderUri)))
                 .thenCompose(response -> isChange && response.status().isSuccess()
                         ? caughtUp().thenApply(done -> response)

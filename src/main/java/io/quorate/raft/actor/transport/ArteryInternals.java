@@ -1,20 +1,28 @@
 package io.quorate.raft.actor.transport;
 
+import akka.actor.ActorCell;
+import akka.actor.ActorRef;
+import akka.actor.ActorRefWithCell;
 import akka.actor.Address;
 import akka.actor.ExtendedActorSystem;
 import akka.actor.typed.ActorSystem;
+import akka.io.TcpIncomingConnection;
 import akka.remote.RemoteActorRefProvider;
 import akka.remote.UniqueAddress;
 import akka.remote.artery.Association;
 import akka.remote.artery.AssociationState;
 import akka.remote.artery.tcp.ArteryTcpTransport;
 import akka.stream.SharedKillSwitch;
+import java.io.IOException;
 import java.lang.invoke.MethodHandles;
 import java.lang.invoke.VarHandle;
 import java.lang.reflect.Method;
+import java.net.StandardSocketOptions;
+import java.nio.channels.SocketChannel;
 import java.util.Objects;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.atomic.AtomicReference;
+import jdk.net.ExtendedSocketOptions;
 import scala.Option;
 import scala.collection.immutable.Map;
 import scala.jdk.javaapi.CollectionConverters;
@@ -27,6 +35,11 @@ import scala.jdk.javaapi.CollectionConverters;
  * messages, so no actor may watch or deploy an actor on another node.
  */
 final class ArteryInternals {
+
+    /** The actors of all TCP connections, those of HTTP included. */
+    static final String TCP_CONNECTIONS = "/system/IO-TCP/selectors/*/*";
+
+    private static final int KEEPALIVE_SECONDS = 10;
 
     private final ArteryTcpTransport transport;
     private final VarHandle localAddress;
@@ -63,6 +76,33 @@ final class ArteryInternals {
                 transport.association(peer).associationState().controlIdleKillSwitch();
         if (connection != null) {
             connection.abort(Association.OutboundStreamStopIdleSignal$.MODULE$);
+        }
+    }
+
+    /**
+     * Turns TCP keepalive on if the actor serves an inbound Artery connection. Artery never writes to those, so one that its peer
+     * gave up during a partition would stay open forever.
+     */
+    void closeWhenAbandoned(ActorRef connectionActor) {
+        if (connectionActor instanceof ActorRefWithCell local
+                && local.underlying() instanceof ActorCell cell
+                && cell.actor() instanceof TcpIncomingConnection connection) {
+            SocketChannel channel = connection.channel();
+            if (transport.bindAddress().address().port().contains(channel.socket().getLocalPort())) {
+                keepAlive(channel);
+            }
+        }
+    }
+
+    private static void keepAlive(SocketChannel channel) {
+        try {
+            if (channel.supportedOptions().contains(ExtendedSocketOptions.TCP_KEEPIDLE)) {
+                channel.setOption(ExtendedSocketOptions.TCP_KEEPIDLE, KEEPALIVE_SECONDS);
+                channel.setOption(ExtendedSocketOptions.TCP_KEEPINTERVAL, KEEPALIVE_SECONDS);
+            }
+            channel.setOption(StandardSocketOptions.SO_KEEPALIVE, true);
+        } catch (IOException closed) {
+            // The connection has ended meanwhile.
         }
     }
 

@@ -106,7 +106,11 @@ final class LinkRepair {
         system.getEventStream().subscribe(self, QuarantinedEvent.class);
         system.getEventStream().subscribe(self, ThisActorSystemQuarantinedEvent.class);
         system.getEventStream().subscribe(self, Logging.Warning.class);
-        system.actorSelection(CLUSTER_DAEMON).tell(new Identify(CLUSTER_DAEMON), self);
+        findActors(CLUSTER_DAEMON);
+    }
+
+    private void findActors(String path) {
+        system.actorSelection(path).tell(new Identify(path), self);
     }
 
     private void receive(Object message) {
@@ -116,6 +120,8 @@ final class LinkRepair {
             // Akka Cluster would mark a quarantined member as unreachable for the rest of that member's life.
             reply.getActorRef()
                     .ifPresent(daemon -> system.getEventStream().unsubscribe(daemon, QuarantinedEvent.class));
+        } else if (message instanceof ActorIdentity reply && ArteryInternals.TCP_CONNECTIONS.equals(reply.correlationId())) {
+            reply.getActorRef().ifPresent(artery::closeWhenAbandoned);
         } else if (message instanceof ActorIdentity reply) {
             onReply(String.valueOf(reply.correlationId()));
         } else if (message instanceof QuarantinedEvent event) {
@@ -181,6 +187,7 @@ final class LinkRepair {
         }
         if (actions.contains(Action.RECONNECT_MESSAGES) && hadReplied) {
             LOG.info("No reply from the node at {} for {} s; reconnecting", address, timeoutTicks);
+            findActors(ArteryInternals.TCP_CONNECTIONS);
         }
         for (Action action : actions) {
             switch (action) {

@@ -1,0 +1,58 @@
+package io.quorate.http.routing;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.sun.net.httpserver.HttpServer;
+import io.quorate.http.TestNode;
+import io.quorate.log.FakeGroup;
+import io.quorate.log.Leadership;
+import java.io.IOException;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.nio.charset.StandardCharsets;
+import java.util.HashSet;
+import java.util.Optional;
+import java.util.Set;
+import org.junit.jupiter.api.Test;
+
+/** Which connections a follower uses to forward requests. */
+class LeaderConnectionsTest {
+
+    private static final String FORWARDED = "/api/clusters?consistency=leader";
+    private static final int REQUESTS = 20;
+
+    @Test
+    void connectionsAreReusedUntilTheLeaderIsLost() throws IOException {
+        HttpServer leader = HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
+        leader.createContext("/", exchange -> {
+            byte[] port = Integer.toString(exchange.getRemoteAddress().getPort()).getBytes(StandardCharsets.UTF_8);
+            exchange.sendResponseHeaders(200, port.length);
+            exchange.getResponseBody().write(port);
+            exchange.close();
+        });
+        leader.start();
+        FakeGroup group = FakeGroup.ofThree();
+        group.put("n2", "10.0.0.2:10008", "http://127.0.0.1:" + leader.getAddress().getPort(), true);
+        try (TestNode follower = new TestNode(group.ledBy("n2"))) {
+            follower.log.lead(new Leadership(false, 7, Optional.of("n2")));
+            Set<String> before = clientPorts(follower);
+            assertThat(before).hasSizeLessThan(REQUESTS);
+
+            group.ledByNobody();
+            assertThat(follower.get(FORWARDED).status()).isGreaterThanOrEqualTo(500);
+            group.ledBy("n2");
+
+            assertThat(clientPorts(follower)).doesNotContainAnyElementsOf(before);
+        } finally {
+            leader.stop(0);
+        }
+    }
+
+    private static Set<String> clientPorts(TestNode follower) {
+        Set<String> ports = new HashSet<>();
+        for (int i = 0; i < REQUESTS; i++) {
+            ports.add(follower.get(FORWARDED).body());
+        }
+        return ports;
+    }
+}
