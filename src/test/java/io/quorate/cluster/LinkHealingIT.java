@@ -105,7 +105,8 @@ class LinkHealingIT {
     }
 
     private long inboundConnections(ClusterNode node) {
-        List<String> command = new ArrayList<>(network.places().get(node.number()).prefix());
+        List<String> command =
+                new ArrayList<>(network.places().get(node.number()).prefix());
         command.addAll(List.of("ss", "-Htn", "state", "established", "sport = :" + network.raftPort()));
         return Commands.run(command.toArray(String[]::new)).lines().count();
     }

@@ -146,8 +146,8 @@ public final class LeaderProxy {
      */
     private LoggingAdapter poolFor(long term) {
         return poolKey.updateAndGet(current -> current.filter(key -> key.term() == term)
-                        .or(() -> Optional.of(new PoolKey(
-                                term, Logging.getLogger(system.classicSystem(), system.classicSystem())))))
+                        .or(() -> Optional.of(
+                                new PoolKey(term, Logging.getLogger(system.classicSystem(), system.classicSystem())))))
                 .orElseThrow()
                 .log();
     }
@@ -156,7 +156,8 @@ public final class LeaderProxy {
         return CompletableFuture.failedFuture(new LogUnavailable(why));
     }
 
-    private CompletionStage<HttpResponse> send(HttpRequest passed, String leaderUri, LoggingAdapter poolLog, boolean isChange) {
+    private CompletionStage<HttpResponse> send(
+            HttpRequest passed, String leaderUri, LoggingAdapter poolLog, boolean isChange) {
         return Http.get(system)
                 .singleRequest(passed, tls, pool, poolLog)
                 .exceptionallyCompose(failure -> CompletableFuture.failedFuture(explained(failure, leaderUri)))

@@ -25,14 +25,19 @@ class LeaderConnectionsTest {
     void connectionsAreReusedUntilTheLeaderIsLost() throws IOException {
         HttpServer leader = HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
         leader.createContext("/", exchange -> {
-            byte[] port = Integer.toString(exchange.getRemoteAddress().getPort()).getBytes(StandardCharsets.UTF_8);
+            byte[] port =
+                    Integer.toString(exchange.getRemoteAddress().getPort()).getBytes(StandardCharsets.UTF_8);
             exchange.sendResponseHeaders(200, port.length);
             exchange.getResponseBody().write(port);
             exchange.close();
         });
         leader.start();
         FakeGroup group = FakeGroup.ofThree();
-        group.put("n2", "10.0.0.2:10008", "http://127.0.0.1:" + leader.getAddress().getPort(), true);
+        group.put(
+                "n2",
+                "10.0.0.2:10008",
+                "http://127.0.0.1:" + leader.getAddress().getPort(),
+                true);
         try (TestNode follower = new TestNode(group.ledBy("n2"))) {
             follower.log.lead(new Leadership(false, 7, Optional.of("n2")));
             Set<String> before = clientPorts(follower);

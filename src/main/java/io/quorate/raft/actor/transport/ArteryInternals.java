@@ -88,7 +88,11 @@ final class ArteryInternals {
                 && local.underlying() instanceof ActorCell cell
                 && cell.actor() instanceof TcpIncomingConnection connection) {
             SocketChannel channel = connection.channel();
-            if (transport.bindAddress().address().port().contains(channel.socket().getLocalPort())) {
+            if (transport
+                    .bindAddress()
+                    .address()
+                    .port()
+                    .contains(channel.socket().getLocalPort())) {
                 keepAlive(channel);
             }
         }

@@ -39,7 +39,7 @@ final class LinkRepair {
     /** A peer that lifts its quarantines stops announcing one at once. */
     private static final int RECENT_NOTICE_TICKS = 2;
 
-    /** Artery sends to this path over the control connection. The path answers even where no actor has it. */
+    /** Artery sends to this path over the control connection. */
     private static final String CONTROL_PATH = "/system/cluster/heartbeatReceiver";
 
     private static final String MESSAGE_PATH = "/system";
@@ -120,10 +120,12 @@ final class LinkRepair {
             // Akka Cluster would mark a quarantined member as unreachable for the rest of that member's life.
             reply.getActorRef()
                     .ifPresent(daemon -> system.getEventStream().unsubscribe(daemon, QuarantinedEvent.class));
-        } else if (message instanceof ActorIdentity reply && ArteryInternals.TCP_CONNECTIONS.equals(reply.correlationId())) {
+        } else if (message instanceof ActorIdentity reply
+                && ArteryInternals.TCP_CONNECTIONS.equals(reply.correlationId())) {
             reply.getActorRef().ifPresent(artery::closeWhenAbandoned);
         } else if (message instanceof ActorIdentity reply) {
-            onReply(String.valueOf(reply.correlationId()));
+            // This node's dead letter office answers the pings that a reconnect discards, but without a reference.
+            reply.getActorRef().ifPresent(echo -> onReply(String.valueOf(reply.correlationId())));
         } else if (message instanceof QuarantinedEvent event) {
             Address peer = event.uniqueAddress().address();
             artery.liftQuarantine(peer);

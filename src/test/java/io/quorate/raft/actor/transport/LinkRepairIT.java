@@ -88,6 +88,19 @@ class LinkRepairIT {
     }
 
     @Test
+    void pingsThatAreNeverDeliveredDoNotCountAsRoundTrips() throws IOException {
+        Endpoint mute = start(true);
+        mute.relay.blackHoleNewConnections();
+        Endpoint stranger = start(true);
+
+        await("a reconnect").until(() -> {
+            stranger.send(mute, 0);
+            return mute.relay.connections(MESSAGE_STREAM) >= 2;
+        });
+        assertThat(stranger.transport.answeredAtNanos(mute.address())).isEmpty();
+    }
+
+    @Test
     @Tag("long")
     void eachConnectionIsReplacedWhenItFailsAlone() throws IOException {
         Endpoint a = start(true);

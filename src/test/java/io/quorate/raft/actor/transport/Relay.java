@@ -34,6 +34,7 @@ final class Relay implements AutoCloseable {
     private final ServerSocket listener = new ServerSocket(0, 64, InetAddress.getLoopbackAddress());
     private final int target;
     private final List<Connection> connections = new CopyOnWriteArrayList<>();
+    private volatile boolean discardsNew;
     private volatile long bytesPerSecond = Long.MAX_VALUE;
 
     Relay(int target) throws IOException {
@@ -53,6 +54,10 @@ final class Relay implements AutoCloseable {
     /** Existing connections of the matching streams deliver nothing from now on. New connections work. */
     void blackHole(Predicate<Integer> streams) {
         connections.stream().filter(made -> streams.test(made.stream)).forEach(made -> made.discards = true);
+    }
+
+    void blackHoleNewConnections() {
+        discardsNew = true;
     }
 
     void limitEachConnection(long newBytesPerSecond) {
@@ -82,6 +87,7 @@ final class Relay implements AutoCloseable {
             byte[] header = connection.client.getInputStream().readNBytes(5);
             connection.stream = header.length == 5 ? header[4] : 0;
             connection.server.getOutputStream().write(header);
+            connection.discards = discardsNew;
             connections.add(connection);
             start(() -> copy(connection, connection.server, connection.client));
             copy(connection, connection.client, connection.server);
