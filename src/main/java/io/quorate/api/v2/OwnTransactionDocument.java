@@ -1,5 +1,6 @@
 package io.quorate.api.v2;
 
+import io.quorate.model.WallTime;
 import io.quorate.model.TransactionScript;
 import java.time.Instant;
 import java.util.List;
@@ -22,7 +23,8 @@ public record OwnTransactionDocument(
     public static OwnTransactionDocument of(TransactionScript script) {
         return new OwnTransactionDocument(
                 script.gtid().toString(),
-                script.at(),
+                // The binary log has a wall-clock time, and documents hold times of the node's clock.
+                WallTime.toNodeTime(script.at()),
                 script.place().file(),
                 script.place().position(),
                 script.statements(),

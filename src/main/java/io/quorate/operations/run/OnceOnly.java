@@ -1,5 +1,6 @@
 package io.quorate.operations.run;
 
+import io.quorate.model.WallTime;
 import io.quorate.operations.plan.Operation;
 import io.quorate.operations.plan.Planned.Refusal;
 import io.quorate.operations.plan.RefusalCode;
@@ -9,7 +10,6 @@ import io.quorate.operations.run.RequestBook.Known;
 import io.quorate.operations.run.RequestBook.New;
 import io.quorate.operations.run.RequestBook.Request;
 import io.quorate.statemachine.OperationBook.Entry;
-import java.time.temporal.ChronoUnit;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -88,7 +88,7 @@ final class OnceOnly {
         return new Refusal(
                 RefusalCode.OUTCOME_UNKNOWN,
                 entry.node() + " started the operation under request id " + id + " at "
-                        + entry.touchedAt().truncatedTo(ChronoUnit.MILLIS) + " and has not recorded a result",
+                        + WallTime.text(entry.touchedAt()) + " and has not recorded a result",
                 "check the servers; if the operation is still needed, retry with a new id");
     }
 

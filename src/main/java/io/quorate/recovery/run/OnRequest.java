@@ -1,5 +1,6 @@
 package io.quorate.recovery.run;
 
+import io.quorate.model.WallTime;
 import io.quorate.log.OutcomeUnknown;
 import io.quorate.model.RecoveryRecord;
 import io.quorate.operations.run.RequestBook;
@@ -10,7 +11,6 @@ import io.quorate.operations.run.RequestBook.New;
 import io.quorate.operations.run.RequestBook.Request;
 import io.quorate.statemachine.OperationBook.Ending;
 import io.quorate.statemachine.OperationBook.Entry;
-import java.time.temporal.ChronoUnit;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -108,7 +108,7 @@ public final class OnRequest {
                 .<CompletionStage<A>>map(CompletableFuture::completedFuture)
                 .orElseGet(() -> CompletableFuture.failedFuture(
                         OutcomeUnknown.forGood(entry.node() + " began to " + entry.what() + " under request id "
-                                + request.id() + " at " + entry.touchedAt().truncatedTo(ChronoUnit.MILLIS)
+                                + request.id() + " at " + WallTime.text(entry.touchedAt())
                                 + " and has not recorded a result; "
                                 + uid.map(known -> "see recovery " + known).orElse("see the recoveries since then")
                                 + ". The request is not repeated under this id")));
