@@ -27,11 +27,13 @@ import java.time.Instant;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Consumer;
+import java.util.stream.Collectors;
 
 /** The log of a group of nodes that agree by Raft; {@link Leadership#epoch} is the term. */
 public final class RaftLog implements ReplicatedLog, Group {
@@ -47,6 +49,11 @@ public final class RaftLog implements ReplicatedLog, Group {
         this.node = new RaftNode<>(settings.advertising(Capabilities.labels(quota)), new ClusterMachine());
         this.pipeline = new ProposalPipeline(
                 this, this::commit, () -> capabilities().quota(quota), () -> WallTime.toNodeTime(Instant.now()));
+    }
+
+    @Override
+    public void avoid(Set<String> ids) {
+        node.avoid(ids.stream().map(NodeId::new).collect(Collectors.toSet()));
     }
 
     /** To be spawned once by the guardian, under the name {@link RaftNode#NAME}: other nodes send to that path. */

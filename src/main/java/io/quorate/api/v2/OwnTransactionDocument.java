@@ -1,7 +1,7 @@
 package io.quorate.api.v2;
 
-import io.quorate.model.WallTime;
 import io.quorate.model.TransactionScript;
+import io.quorate.model.WallTime;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;

@@ -1,8 +1,8 @@
 package io.quorate.recovery.run;
 
-import io.quorate.model.WallTime;
 import io.quorate.log.OutcomeUnknown;
 import io.quorate.model.RecoveryRecord;
+import io.quorate.model.WallTime;
 import io.quorate.operations.run.RequestBook;
 import io.quorate.operations.run.RequestBook.Another;
 import io.quorate.operations.run.RequestBook.Found;
