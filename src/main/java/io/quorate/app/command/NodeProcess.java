@@ -1,5 +1,7 @@
 package io.quorate.app.command;
 
+import java.util.concurrent.atomic.AtomicReference;
+import org.jspecify.annotations.Nullable;
 import io.quorate.app.node.Node;
 import io.quorate.app.process.ConsoleOutput;
 import io.quorate.app.process.Signals;
@@ -22,6 +24,9 @@ final class NodeProcess {
     /** Longer than an orderly shutdown, which can wait for a hung disk without end. The journal survives a halt. */
     private static final Duration EXIT_LIMIT = Duration.ofSeconds(15);
 
+    /** A node that was started again in this process replaces the earlier one. */
+    private static final AtomicReference<@Nullable Thread> SHUTDOWN_HOOK = new AtomicReference<>();
+
     private final Node node;
     private volatile boolean isStopRequested;
 
@@ -33,7 +38,9 @@ final class NodeProcess {
     static NodeProcess of(Node node, Runnable cleanUp) {
         NodeProcess process = new NodeProcess(node);
         Thread.setDefaultUncaughtExceptionHandler(NodeProcess::onUncaught);
-        Runtime.getRuntime().addShutdownHook(new Thread(() -> process.shutDown(cleanUp), "shutdown"));
+        Thread hook = new Thread(() -> process.shutDown(cleanUp), "shutdown");
+        Runtime.getRuntime().addShutdownHook(hook);
+        Optional.ofNullable(SHUTDOWN_HOOK.getAndSet(hook)).ifPresent(Runtime.getRuntime()::removeShutdownHook);
         var unused = node.failure().thenAccept(process::limitExit);
         Signals.on("TERM", process::requestStop);
         Signals.on("INT", process::requestStop);

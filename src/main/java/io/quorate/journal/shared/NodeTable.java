@@ -68,7 +68,8 @@ public final class NodeTable {
         return new Heartbeat(
                 new Identity(row.getString(1), row.getString(2), row.getString(3), version[0], row.getInt(5)),
                 row.getLong(6),
-                Duration.ofSeconds(Math.max(0, row.getLong(8) - row.getLong(7))),
+                // A heartbeat in the future predates a step back of the backend's clock.
+                Duration.ofSeconds(Math.abs(row.getLong(8) - row.getLong(7))),
                 version.length > 1 ? version[1] : "");
     }
 
