@@ -71,7 +71,7 @@ final class StatusTable {
     }
 
     private static String problem(String node, JsonNode problem) {
-        return Printable.line(node + " fails " + problem.path("code").asText() + ": "
+        return Printable.line("node " + node + " fails " + problem.path("code").asText() + ": "
                 + problem.path("message").asText());
     }
 

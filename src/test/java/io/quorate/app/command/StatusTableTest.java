@@ -50,7 +50,7 @@ class StatusTableTest {
                              {"id": "n3", "problems": null}]}
                 """));
         assertThat(table.lines().filter(line -> line.contains(" fails ")))
-                .containsExactly("n1 fails probes_late: late", "n2 fails log_stalled: a\\nb");
+                .containsExactly("node n1 fails probes_late: late", "node n2 fails log_stalled: a\\nb");
         assertThat(table.strip()).endsWith("survives: 0");
     }
 }
