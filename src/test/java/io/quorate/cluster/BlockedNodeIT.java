@@ -21,8 +21,9 @@ import org.junit.jupiter.api.io.TempDir;
 /** Blocked output, a hung disk or a hung hook keeps a node neither from answering, nor from handing over, nor from exiting. */
 class BlockedNodeIT {
 
-    /** Sends all output into a full pipe, and replaces {@code logger} by a program that reads nothing. */
+    /** Sends the output of node 0 into a full pipe, and replaces its {@code logger} by a program that reads nothing. */
     private static final String WITH_BLOCKED_OUTPUT = """
+            case $PWD in */node0) ;; *) exec "$@" ;; esac
             printf '#!/bin/sh\\nwhile kill -0 $PPID; do sleep 1; done\\n' >logger && chmod +x logger
             mkfifo pipe && exec 3<>pipe
             dd if=/dev/zero of=pipe bs=4096 oflag=nonblock 2>/dev/null

@@ -1,7 +1,5 @@
 package io.quorate.app.command;
 
-import java.util.concurrent.atomic.AtomicReference;
-import org.jspecify.annotations.Nullable;
 import io.quorate.app.node.Node;
 import io.quorate.app.process.ConsoleOutput;
 import io.quorate.app.process.Signals;
@@ -10,6 +8,8 @@ import java.io.PrintWriter;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicReference;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
