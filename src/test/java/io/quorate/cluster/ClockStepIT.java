@@ -91,10 +91,11 @@ class ClockStepIT {
             faked.kill();
             clock.set(AHEAD);
             faked.start();
-            await(
-                    group,
-                    "the restarted node honours the downtime",
-                    () -> get(faked, "instances/" + primary.key() + "/downtime").has("until"));
+            group.await("the restarted node honours the downtime", Duration.ofMinutes(5), () -> {
+                assertThat(faked.isRunning()).as(faked::said).isTrue();
+                LockSupport.parkNanos(Duration.ofMillis(500).toNanos());
+                return get(faked, "instances/" + primary.key() + "/downtime").has("until");
+            });
             for (Duration offset : List.of(AHEAD, Duration.ZERO, AHEAD.multipliedBy(2))) {
                 step(group, faked, clock, offset);
                 await(group, "the skew is reported", () -> isSkewed(faked, group.node(1), offset.negated()));

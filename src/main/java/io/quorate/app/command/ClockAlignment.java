@@ -4,6 +4,7 @@ import io.quorate.app.node.Node;
 import io.quorate.app.process.ProcessClock;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -12,11 +13,15 @@ final class ClockAlignment {
 
     private static final Logger LOG = LoggerFactory.getLogger(ClockAlignment.class);
 
+    /** Added to the time for which {@link Node#close} waits. */
+    private static final Duration GRACE = Duration.ofMinutes(1);
+
     private ClockAlignment() {}
 
     /** Waits until the node has ended. Returns true if it ended for a move of the clock, and must be started again. */
     static boolean awaitRestart(Node node) {
         CompletableFuture<Duration> shift = new CompletableFuture<>();
+        CompletableFuture<Boolean> hasEnded = new CompletableFuture<>();
         ProcessClock.onShiftRequest(by -> {
             if (shift.complete(by)) {
                 LOG.warn(
@@ -25,13 +30,30 @@ final class ClockAlignment {
                                 + " before Quorate starts.",
                         by.abs().toSeconds(),
                         by.isNegative() ? "ahead of" : "behind");
-                new Thread(node::close, "clock-alignment").start();
+                new Thread(() -> stop(node, hasEnded), "clock-alignment").start();
             }
         });
-        if (node.awaitEnd().isPresent() || !shift.isDone()) {
+        boolean hasFailed = node.awaitEnd().isPresent();
+        hasEnded.complete(true);
+        if (hasFailed || !shift.isDone()) {
             return false;
         }
         ProcessClock.get().shift(shift.join());
         return true;
+    }
+
+    private static void stop(Node node, CompletableFuture<Boolean> hasEnded) {
+        try {
+            // A node that is stopped while it starts fails, and may leave its HTTP port bound.
+            node.awaitAddress();
+        } catch (IllegalStateException e) {
+            LOG.debug("The node has no TCP address: {}", e.getMessage());
+        }
+        node.close();
+        if (!hasEnded.completeOnTimeout(false, GRACE.toMillis(), TimeUnit.MILLISECONDS)
+                .join()) {
+            LOG.error("The node did not stop for the change of its time, so the process exits; start it again");
+            Runtime.getRuntime().exit(1);
+        }
     }
 }
