@@ -65,6 +65,11 @@ final class ArteryInternals {
         return MethodHandles.privateLookupIn(owner, MethodHandles.lookup()).findVarHandle(owner, name, type);
     }
 
+    /** Whether a handshake with any process at that address has succeeded. */
+    boolean hasCompletedHandshake(Address peer) {
+        return transport.association(peer).associationState().uniqueRemoteAddress().isDefined();
+    }
+
     /** Resets the message connection and discards its queue. The next message resolves the host name and connects. */
     void reconnectMessages(Address peer) {
         stopStream(transport.association(peer), Association.OrdinaryQueueIndex());

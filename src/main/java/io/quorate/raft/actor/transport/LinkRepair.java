@@ -182,6 +182,10 @@ final class LinkRepair {
         boolean hadReplied = link.monitor.hasReplied();
         long sentBytes = link.destination.sentBytes();
         Set<Action> actions = link.monitor.tick(sentBytes);
+        if (!artery.hasCompletedHandshake(peer)) {
+            // A node that is starting may be slow to read. Artery itself gives up a first handshake after 20 s.
+            actions.removeAll(Set.of(Action.RECONNECT_MESSAGES, Action.RECONNECT_CONTROL));
+        }
         if (actions.contains(Action.RECONNECT_MESSAGES) && ticks <= link.quarantineNoticeUntilTick) {
             LOG.warn("The node at {} keeps this node in quarantine; reconnecting to all nodes with a new UID", address);
             artery.restartWithNewUid();

@@ -61,7 +61,8 @@ final class Endpoint implements AutoCloseable {
                 AkkaSettings.SYSTEM,
                 ConfigFactory.parseMap(Map.of(
                                 "akka.remote.artery.canonical.port", relay.port(),
-                                "akka.loglevel", "WARNING",
+                                "akka.remote.artery.advanced.handshake-timeout", repairs ? "5 s" : "20 s",
+"akka.loglevel", "WARNING",
                                 "akka.coordinated-shutdown.run-by-actor-system-terminate", "off"))
                         .withFallback(AkkaSettings.of(settings))
                         .withFallback(ConfigFactory.load()));
