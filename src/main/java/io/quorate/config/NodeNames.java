@@ -1,7 +1,6 @@
 package io.quorate.config;
 
 import io.quorate.config.Finding.Severity;
-import io.quorate.config.mapping.ToRaft;
 import io.quorate.settings.Key;
 import io.quorate.settings.RaftKeys;
 import java.net.Inet4Address;
@@ -21,6 +20,9 @@ import java.util.concurrent.TimeUnit;
  * does, and its default ID is that spelling. The node's own spelling is therefore never changed: its ID must not depend on DNS.
  */
 public final class NodeNames {
+
+    /** The file that Raft writes into {@code RaftDataDir} at a node's first start. */
+    private static final String MARKER = "raft-quorate.marker";
 
     private static final long LOOKUP_SECONDS = 5;
 
@@ -165,7 +167,10 @@ public final class NodeNames {
     }
 
     private Optional<Finding> finding(Key<?> key, String message) {
-        boolean isFirstStart = Files.notExists(surroundings.workingDirectory().resolve(ToRaft.marker(c)));
+        boolean isFirstStart = Files.notExists(surroundings
+                .workingDirectory()
+                .resolve(c.get(RaftKeys.RAFT_DATA_DIR))
+                .resolve(MARKER));
         return Optional.of(new Finding(
                 isFirstStart && !joins() ? Severity.ERROR : Severity.WARNING,
                 c.place(key).or(() -> c.place(RaftKeys.RAFT_BIND)),

@@ -102,7 +102,7 @@ class NodeNamesTest {
             assertThat(finding.toString()).contains(named);
         });
 
-        Files.createFile(ToRaft.marker(c));
+        Files.createFile(ToRaft.folder(c).resolve("raft-" + ToRaft.settings(c).group() + ".marker"));
         assertThat(NodeNames.atStart(c, surroundings()))
                 .extracting(Finding::severity)
                 .containsExactly(Severity.WARNING);

@@ -63,11 +63,6 @@ public final class ToRaft {
         return Path.of(c.get(RaftKeys.RAFT_DATA_DIR)).toAbsolutePath();
     }
 
-    /** The file that a node writes into {@code RaftDataDir} at its first start. */
-    public static Path marker(Configuration c) {
-        return folder(c).resolve("raft-" + GROUP + ".marker");
-    }
-
     /** At which others reach this node. */
     public static NodeAddress advertised(Configuration c) {
         return address(c.get(RaftKeys.RAFT_ADVERTISE), c);

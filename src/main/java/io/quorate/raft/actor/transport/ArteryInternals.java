@@ -67,7 +67,11 @@ final class ArteryInternals {
 
     /** Whether a handshake with any process at that address has succeeded. */
     boolean hasCompletedHandshake(Address peer) {
-        return transport.association(peer).associationState().uniqueRemoteAddress().isDefined();
+        return transport
+                .association(peer)
+                .associationState()
+                .uniqueRemoteAddress()
+                .isDefined();
     }
 
     /** Resets the message connection and discards its queue. The next message resolves the host name and connects. */

@@ -60,10 +60,14 @@ final class Endpoint implements AutoCloseable {
                 }),
                 AkkaSettings.SYSTEM,
                 ConfigFactory.parseMap(Map.of(
-                                "akka.remote.artery.canonical.port", relay.port(),
-                                "akka.remote.artery.advanced.handshake-timeout", repairs ? "5 s" : "20 s",
-"akka.loglevel", "WARNING",
-                                "akka.coordinated-shutdown.run-by-actor-system-terminate", "off"))
+                                "akka.remote.artery.canonical.port",
+                                relay.port(),
+                                "akka.remote.artery.advanced.handshake-timeout",
+                                repairs ? "5 s" : "20 s",
+                                "akka.loglevel",
+                                "WARNING",
+                                "akka.coordinated-shutdown.run-by-actor-system-terminate",
+                                "off"))
                         .withFallback(AkkaSettings.of(settings))
                         .withFallback(ConfigFactory.load()));
         transport = started.join();
