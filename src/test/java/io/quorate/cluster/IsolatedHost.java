@@ -140,6 +140,10 @@ final class IsolatedHost implements Network {
     @Override
     public void close() {
         try (network) {
+            // Sockets that still retransmit keep the namespace alive, and with it the names of its links.
+            heal();
+            inside("ip", "link", "del", "eth0");
+            inside("ip", "link", "del", "eth1");
             for (TcpRelay relay : relays) {
                 relay.close();
             }

@@ -30,6 +30,7 @@ final class LostConnections {
 
     private static final Logger LOG = LoggerFactory.getLogger(LostConnections.class);
     private static final Duration SUSPECT_AFTER = Duration.ofSeconds(2);
+    private static final Duration RECENT = Duration.ofSeconds(10);
 
     /** Time for a reply that the server sent just before the check. */
     private static final Duration IN_TRANSIT = Duration.ofMillis(500);
@@ -39,10 +40,11 @@ final class LostConnections {
     private static final class Entry {
         final BackendConnection connection;
         final AtomicBoolean isBeingChecked = new AtomicBoolean();
+        final long openedAt = System.nanoTime();
         volatile boolean isWatched;
 
         // For the timer's thread only.
-        long checkedAt = System.nanoTime();
+        long checkedAt = openedAt;
         OptionalLong lastWait = OptionalLong.empty();
 
         Entry(BackendConnection connection) {
@@ -56,6 +58,8 @@ final class LostConnections {
 
     /** A closed connection stays until the next login, because the server may not have noticed its end. */
     private final Map<Connection, Entry> entries = new ConcurrentHashMap<>();
+
+    private volatile OptionalLong lostAt = OptionalLong.empty();
 
     /** Runs only while a connection is open. Guarded by this. */
     private @Nullable Future<?> ticks;
@@ -120,11 +124,17 @@ final class LostConnections {
             entry.connection.socket().cut();
         } else if (entry.isWatched
                 && entry.connection.thread().isPresent()
-                && Math.min(now - since, now - entry.checkedAt) >= SUSPECT_AFTER.toNanos()
+                && now - entry.checkedAt >= SUSPECT_AFTER.toNanos()
+                && (now - since >= SUSPECT_AFTER.toNanos() || wasOpenAtRecentLoss(entry, now))
                 && entry.isBeingChecked.compareAndSet(false, true)) {
             entry.checkedAt = now;
             threads.execute(() -> check(entry, since));
         }
+    }
+
+    /** Connections are usually lost together, and one thread may use several of them in turn. */
+    private boolean wasOpenAtRecentLoss(Entry entry, long now) {
+        return lostAt.stream().anyMatch(at -> at - entry.openedAt > 0 && now - at < RECENT.toNanos());
     }
 
     private void check(Entry entry, long since) {
@@ -139,6 +149,7 @@ final class LostConnections {
                 Thread.sleep(IN_TRANSIT.toMillis());
                 if (socket.waitingSince().equals(OptionalLong.of(since))) {
                     LOG.info("A connection to the backend gets no reply, but a new one works; closing the old one");
+                    lostAt = OptionalLong.of(System.nanoTime());
                     socket.cut();
                     killClosed(jdbc);
                 }
