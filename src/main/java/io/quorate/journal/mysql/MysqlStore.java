@@ -11,7 +11,6 @@ import java.sql.Connection;
 import java.sql.SQLException;
 import java.time.Duration;
 import java.util.Optional;
-import java.util.concurrent.locks.LockSupport;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -24,11 +23,6 @@ import org.slf4j.LoggerFactory;
 public final class MysqlStore implements JournalStore {
 
     private static final Logger LOG = LoggerFactory.getLogger(MysqlStore.class);
-
-    /** Long enough for the backend's name to move, and short enough for another node to take over soon. */
-    private static final Duration RECONNECT_WITHIN = Duration.ofSeconds(5);
-
-    private static final Duration RECONNECT_PAUSE = Duration.ofMillis(200);
 
     /** What is there only while the store is open. */
     private record Open(MysqlOwnership ownership, HikariDataSource readers, int largestPayload) {}
@@ -118,31 +112,29 @@ public final class MysqlStore implements JournalStore {
         }
     }
 
-    /** Nothing is written yet, so a connection that turns out to be lost can be replaced without failing the write. */
+    /**
+     * Nothing is written yet, so a connection that was lost while idle can be replaced without failing the write. A server
+     * that refuses the new connection fails the write at once, so that another node can take over.
+     */
     private Session begin(MysqlOwnership ownership) throws SQLException {
-        long deadline = System.nanoTime() + settings.mysql().socketTimeout().toNanos();
-        while (true) {
-            boolean isReused = writer != null;
-            try {
-                Session session = writer();
-                connections.setWatched(session.connection(), true);
-                MysqlServerCheck.rejectReadOnly(session, settings.mysql());
-                ownership.verify(session);
-                // From here on, giving the connection up would fail the write.
-                connections.setWatched(session.connection(), false);
-                return session;
-            } catch (SQLException e) {
-                dropWriter();
-                long now = System.nanoTime();
-                boolean isConnectionError = String.valueOf(e.getSQLState()).startsWith("08");
-                if (now - deadline >= 0 || !(isReused || isConnectionError)) {
-                    throw e;
-                }
-                deadline = now + Math.min(deadline - now, RECONNECT_WITHIN.toNanos());
-                if (!isReused) {
-                    LockSupport.parkNanos(RECONNECT_PAUSE.toNanos());
-                }
+        boolean isReused = writer != null;
+        long since = System.nanoTime();
+        try {
+            Session session = writer();
+            connections.setWatched(session.connection(), true);
+            MysqlServerCheck.rejectReadOnly(session, settings.mysql());
+            ownership.verify(session);
+            // From here on, giving the connection up would fail the write.
+            connections.setWatched(session.connection(), false);
+            return session;
+        } catch (SQLException e) {
+            if (!isReused
+                    || System.nanoTime() - since
+                            >= settings.mysql().socketTimeout().toNanos()) {
+                throw e;
             }
+            dropWriter();
+            return begin(ownership);
         }
     }
 
