@@ -4,6 +4,7 @@ import static io.quorate.log.ReplicatedLogContract.until;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import com.fasterxml.jackson.core.json.JsonReadFeature;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import io.quorate.app.LocalNode;
 import io.quorate.app.Operator;
@@ -36,8 +37,10 @@ class BackendSettingsIT {
     private LocalNode sample(String name, Map<String, ?> overrides) throws IOException {
         Map<String, Object> settings = new ObjectMapper()
                 .readerForMapOf(Object.class)
+                .with(JsonReadFeature.ALLOW_JAVA_COMMENTS)
                 .readValue(Path.of("conf", "quorate-" + name + ".conf.json").toFile());
         settings.keySet().removeAll(Set.of("MySQLTopologyPassword", "SQLite3DataFile", "ListenAddress"));
+        settings.keySet().removeIf(key -> key.matches("AuthenticationMethod|HTTPAuth.*|UseSSL|SSL.*|RaftTLS.*"));
         settings.putAll(overrides);
         return LocalNode.watching(List.of(), settings);
     }
