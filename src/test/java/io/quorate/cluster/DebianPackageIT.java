@@ -52,7 +52,6 @@ class DebianPackageIT {
             checkInstallation(root);
             String configuration = Files.readString(root.file(CONFIGURATION))
                     .replace("127.0.0.1:3000", address)
-                    .replace("Filters\": []", "Filters\": [\"*\"]")
                     .replace("Password\": \"\"", "Password\": \"quorate\", \"MySQLHostnameResolveMethod\": \"none\"");
             Files.writeString(root.file(CONFIGURATION), configuration);
 

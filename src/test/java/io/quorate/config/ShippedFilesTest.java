@@ -1,5 +1,6 @@
 package io.quorate.config;
 
+import io.quorate.settings.DiscoveryKeys;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.settings.RecoveryKeys;
@@ -52,9 +53,11 @@ class ShippedFilesTest {
                 .isEmpty();
     }
 
+    /** dpkg replaces an unmodified file without asking, so a change here would change running installations. */
     @Test
-    void theDebianPackageRecoversNothingUntilItIsToldTo() {
+    void theDebianPackageKeepsItsFilterAndMonitorsNoServerUntilItIsToldTo() {
         Configuration packaged = load(DEBIAN, Map.of()).configuration().orElseThrow();
-        assertThat(packaged.get(RecoveryKeys.RECOVER_MASTER_CLUSTER_FILTERS)).isEmpty();
+        assertThat(packaged.get(RecoveryKeys.RECOVER_MASTER_CLUSTER_FILTERS)).containsExactly("*");
+        assertThat(packaged.get(DiscoveryKeys.DISCOVERY_SEEDS)).isEmpty();
     }
 }
