@@ -1,0 +1,100 @@
+package io.quorate.cluster;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.quorate.app.Main;
+import io.quorate.app.migration.SampleBackend;
+import io.quorate.sandbox.SandboxServer;
+import io.quorate.sandbox.SandboxTopology;
+import io.quorate.sandbox.ServerDistribution;
+import io.quorate.sandbox.TestServers;
+import java.util.function.BooleanSupplier;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.sql.Connection;
+import java.sql.DriverManager;
+import java.sql.Statement;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Follows docs/migrating.md from orchestrator's configuration, backend and grants to a failover with its hook. */
+@Tag("long")
+class MigrationRecipeIT {
+
+    @TempDir
+    private Path folder;
+
+    @Test
+    void observeImportSwitchAndFailOver() throws Exception {
+        try (SandboxTopology servers = TestServers.topology(ServerDistribution.MYSQL_8_0)
+                        .replicas(2)
+                        .start();
+                NodeGroup group = NodeGroup.of(new LoopbackNetwork(1), NodeOptions.classes())) {
+            servers.primary()
+                    .execute(
+                            "CREATE USER orchestrator@'%' IDENTIFIED BY 'secret'",
+                            "GRANT SUPER, PROCESS, REPLICATION SLAVE ON *.* TO orchestrator@'%'",
+                            "GRANT SELECT ON mysql.slave_master_info TO orchestrator@'%'");
+            Path backend = new SampleBackend(
+                            servers.servers().stream().map(SandboxServer::key).toList())
+                    .sqlite(folder, "orchestrator", "DELETE FROM topology_recovery");
+            Path vip = folder.resolve("vip");
+            ClusterNode node = group.node(0);
+            String address = node.http().getHostString() + ":" + node.http().getPort();
+            NodeFile file = new NodeFile(
+                    node.file().path(),
+                    Map.of(
+                            "BackendDB", NodeFile.text("sqlite"),
+                            "SQLite3DataFile", NodeFile.text(backend.toString()),
+                            "MySQLTopologyUser", NodeFile.text("orchestrator"),
+                            "MySQLTopologyPassword", NodeFile.text("secret"),
+                            "MySQLHostnameResolveMethod", NodeFile.text("none"),
+                            "RecoverMasterClusterFilters", NodeFile.list(List.of("*")),
+                            "PostMasterFailoverProcesses", NodeFile.list(List.of("echo {successorPort} >" + vip))));
+
+            file.set("ObserveOnly", "true").set("ListenAddress", NodeFile.text(address));
+            assertThat(Main.execute(List.of("check-config", file.path().toString()))).isZero();
+            node.start();
+            await(node, () -> client(address, "downtimed").output().contains(":" + servers.primary().port()));
+            await(node, () -> client(address, "topology", "shop").output().split("\n", -1).length > 3);
+            Commands.Outcome trial = client(address, "readiness", "shop", "--output", "table");
+            assertThat(trial.status()).isOne();
+            assertThat(trial.output()).contains("ObserveOnly", "RELOAD");
+            servers.primary().execute("GRANT RELOAD ON *.* TO orchestrator@'%'");
+
+            try (Connection orchestrator = DriverManager.getConnection("jdbc:sqlite:" + backend);
+                    Statement statement = orchestrator.createStatement()) {
+                statement.execute("DELETE FROM database_instance_downtime");
+                statement.execute("DELETE FROM global_recovery_disable");
+                statement.execute("DELETE FROM candidate_database_instance");
+            }
+            assertThat(Main.execute(List.of("import", "--replace", backend.toString(), "--url", "http://" + address)))
+                    .isZero();
+            node.terminate();
+            node.awaitEnd();
+            file.set("ObserveOnly", "false");
+            node.start();
+            await(node, () -> client(address, "readiness").status() == 0);
+
+            SandboxServer primary = PackagedFailover.killPrimary(servers, node::said);
+            await(node, () -> vip.toFile().length() > 0);
+            assertThat(Files.readString(vip).strip()).isEqualTo(Integer.toString(primary.port()));
+        }
+    }
+
+    private static void await(ClusterNode node, BooleanSupplier condition) {
+        PackagedFailover.await(node::said, condition);
+    }
+
+    private static Commands.Outcome client(String address, String... words) {
+        List<String> command = new ArrayList<>(List.of("env", "QUORATE_API=http://" + address));
+        command.addAll(NodeOptions.java());
+        command.add("io.quorate.cli.ClientMain");
+        command.addAll(List.of(words));
+        return Commands.outcome(command);
+    }
+}
