@@ -42,6 +42,9 @@ onePodPerHost: true
 # Admits only this release's pods to the Raft port.
 networkPolicy: true
 
+# After an upgrade or rollback, a Job replaces the pods one at a time. Without it, you must replace them yourself.
+rolloutJob: true
+
 clusterDomain: cluster.local
 nodeSelector: {}
 tolerations: []

@@ -3,6 +3,11 @@
 {{ ternary .Release.Name (printf "%s-quorate" .Release.Name) (contains "quorate" .Release.Name) | trunc 52 | trimSuffix "-" }}
 {{- end }}
 
+{{- define "quorate.image" -}}
+{{- $repository := required "Set image.repository to where you pushed the Quorate image" .Values.image.repository -}}
+{{ printf "%s:%s" $repository (.Values.image.tag | default .Chart.AppVersion) | quote }}
+{{- end }}
+
 {{- define "quorate.peerDomain" -}}
 {{ include "quorate.name" . }}-peers.{{ .Release.Namespace }}.svc.{{ .Values.clusterDomain }}
 {{- end }}

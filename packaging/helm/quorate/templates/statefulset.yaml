@@ -1,5 +1,9 @@
 {{- $secret := required "Set credentialsSecret to a Secret with the keys topology-password and http-password" .Values.credentialsSecret -}}
-{{- $image := required "Set image.repository to where you pushed the Quorate image" .Values.image.repository -}}
+{{- /* Server-side apply cannot remove the defaults of RollingUpdate, and the API server rejects them with OnDelete. */ -}}
+{{- $installed := lookup "apps/v1" "StatefulSet" .Release.Namespace (include "quorate.name" .) -}}
+{{- if eq (dig "spec" "updateStrategy" "type" "" $installed) "RollingUpdate" -}}
+{{- fail (printf `The installed StatefulSet uses RollingUpdate, which can stop two pods at once. Run this command, which restarts nothing, and upgrade again: kubectl --namespace %s patch statefulset %s --patch '{"spec":{"updateStrategy":{"type":"OnDelete","rollingUpdate":null}}}'` .Release.Namespace (include "quorate.name" .)) -}}
+{{- end -}}
 apiVersion: apps/v1
 kind: StatefulSet
 metadata:
@@ -8,8 +12,10 @@ metadata:
 spec:
   replicas: {{ .Values.replicas }}
   serviceName: {{ include "quorate.name" . }}-peers
-  # The first pod cannot become ready alone. Updates still replace one pod at a time.
+  # The first pod cannot become ready alone.
   podManagementPolicy: Parallel
+  # With Parallel, RollingUpdate would stop a pod while a lower one is not ready. See rollout.yaml.
+  updateStrategy: {type: OnDelete}
   minReadySeconds: 10
   selector:
     matchLabels: {{- include "quorate.selector" . | nindent 6 }}
@@ -48,7 +54,7 @@ spec:
       {{- end }}
       containers:
         - name: quorate
-          image: {{ printf "%s:%s" $image (.Values.image.tag | default .Chart.AppVersion) | quote }}
+          image: {{ include "quorate.image" . }}
           imagePullPolicy: {{ .Values.image.pullPolicy }}
           args: [server, --config, /etc/quorate/quorate.conf.json]
           env:

@@ -37,7 +37,7 @@ class HelmChartIT {
         api = new KubernetesApi(folder);
         api.start();
         api.run("helm", "install", "quorate", CHART, REQUIRED);
-        api.run("helm", "upgrade", "quorate", CHART, REQUIRED, "--set=tlsSecret=tls");
+        api.run("helm", "upgrade", "quorate", CHART, REQUIRED, "--set=tlsSecret=tls", "--no-hooks");
     }
 
     @AfterAll

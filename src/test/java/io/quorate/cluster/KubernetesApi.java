@@ -11,7 +11,7 @@ import java.util.List;
 import java.util.UUID;
 import java.util.stream.Stream;
 
-/** etcd and kube-apiserver on loopback, without controllers or kubelets. Its clients ignore the user's own clusters. */
+/** etcd and kube-apiserver on loopback, without kubelets. Its clients ignore the user's own clusters. */
 final class KubernetesApi implements AutoCloseable {
 
     private final Path folder;
@@ -67,6 +67,17 @@ final class KubernetesApi implements AutoCloseable {
                         == 0);
         run("kubectl", "create", "namespace", "databases");
         run("kubectl", "label", "namespace", "databases", "pod-security.kubernetes.io/warn=restricted");
+    }
+
+    /** Starts the controllers that create a StatefulSet's pods and maintain its disruption budget. */
+    void startControllers() throws IOException {
+        Distribution.assumeInstalled("kube-controller-manager");
+        spawn(
+                "kube-controller-manager",
+                "--kubeconfig=kubeconfig",
+                "--leader-elect=false",
+                "--secure-port=0",
+                "--controllers=statefulset,disruption,serviceaccount");
     }
 
     /** Runs kubectl or helm, which must succeed. */

@@ -8,7 +8,6 @@ import io.quorate.sandbox.SandboxServer;
 import io.quorate.sandbox.SandboxTopology;
 import io.quorate.sandbox.ServerDistribution;
 import io.quorate.sandbox.TestServers;
-import java.util.function.BooleanSupplier;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.sql.Connection;
@@ -17,6 +16,7 @@ import java.sql.Statement;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.function.BooleanSupplier;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -57,9 +57,14 @@ class MigrationRecipeIT {
                             "PostMasterFailoverProcesses", NodeFile.list(List.of("echo {successorPort} >" + vip))));
 
             file.set("ObserveOnly", "true").set("ListenAddress", NodeFile.text(address));
-            assertThat(Main.execute(List.of("check-config", file.path().toString()))).isZero();
+            assertThat(Main.execute(List.of("check-config", file.path().toString())))
+                    .isZero();
             node.start();
-            await(node, () -> client(address, "downtimed").output().contains(":" + servers.primary().port()));
+            await(
+                    node,
+                    () -> client(address, "downtimed")
+                            .output()
+                            .contains(":" + servers.primary().port()));
             await(node, () -> client(address, "topology", "shop").output().split("\n", -1).length > 3);
             Commands.Outcome trial = client(address, "readiness", "shop", "--output", "table");
             assertThat(trial.status()).isOne();

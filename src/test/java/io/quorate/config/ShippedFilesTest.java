@@ -1,8 +1,8 @@
 package io.quorate.config;
 
-import io.quorate.settings.DiscoveryKeys;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.quorate.settings.DiscoveryKeys;
 import io.quorate.settings.RecoveryKeys;
 import java.io.IOException;
 import java.nio.file.Files;

@@ -1,0 +1,157 @@
+package io.quorate.cluster;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.ObjectMapper;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.function.BooleanSupplier;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Upgrades the chart under Kubernetes' own controllers. The test reports the pods' readiness in place of a kubelet. */
+@Tag("long")
+class HelmRolloutIT {
+
+    private static final String CHART = "packaging/helm/quorate";
+    private static final String REQUIRED = "--set=image.repository=quorate,credentialsSecret=credentials";
+    private static final String CHANGE = "--set=config.Debug=true";
+    private static final String ON_DELETE =
+            "{\"spec\":{\"updateStrategy\":{\"type\":\"OnDelete\",\"rollingUpdate\":null}}}";
+    private static final List<String> PODS = List.of("quorate-0", "quorate-1", "quorate-2");
+
+    private final Path folder;
+    private final KubernetesApi api;
+
+    HelmRolloutIT(@TempDir Path folder) {
+        this.folder = folder;
+        this.api = new KubernetesApi(folder);
+    }
+
+    @Test
+    void anUpgradeStopsNoReadyPodWhileAnotherIsNotReady() throws Exception {
+        try (api) {
+            api.start();
+            api.startControllers();
+            // The first install is of a chart that leaves updates to the StatefulSet.
+            String earlier = folder + "/earlier";
+            Commands.run("cp", "-r", CHART, earlier);
+            Commands.run("sed", "-i", "/updateStrategy:/d", earlier + "/templates/statefulset.yaml");
+            api.run("helm", "install", "quorate", earlier, REQUIRED);
+            await(() -> uids().size() == PODS.size());
+            report("quorate-0", "False");
+            report("quorate-1", "True");
+            report("quorate-2", "True");
+            Map<String, String> before = uids();
+
+            String[] upgrade = {"helm", "upgrade", "quorate", CHART, REQUIRED, CHANGE, "--no-hooks"};
+            assertThatThrownBy(() -> api.run(upgrade)).hasMessageContaining(ON_DELETE);
+            api.run("kubectl", "patch", "statefulset", "quorate", "--patch", ON_DELETE);
+            api.run(upgrade);
+            JsonNode generation = get("statefulset/quorate").at("/metadata/generation");
+            await(() ->
+                    get("statefulset/quorate").at("/status/observedGeneration").equals(generation));
+            assertThat(uids()).isEqualTo(before);
+
+            Process job = startJob();
+            try {
+                for (String pod : List.of("quorate-0", "quorate-2", "quorate-1")) {
+                    String old = before.remove(pod);
+                    await(() -> uids().entrySet().stream()
+                            .anyMatch(now ->
+                                    now.getKey().equals(pod) && !now.getValue().equals(old)));
+                    long refusals = refusals();
+                    await(() -> before.isEmpty() || refusals() > refusals + 1);
+                    assertThat(uids()).containsAllEntriesOf(before);
+                    assertThat(job.isAlive()).isTrue();
+                    report(pod, "True");
+                }
+                await(() -> !job.isAlive());
+                assertThat(job.exitValue()).isZero();
+            } finally {
+                job.destroyForcibly();
+            }
+        }
+    }
+
+    /** Runs the hook's script with its environment and the permissions of its service account. */
+    private Process startJob() throws IOException {
+        Path manifests = Files.writeString(folder.resolve("hooks.yaml"), api.run("helm", "get", "hooks", "quorate"));
+        JsonNode pod = new ObjectMapper()
+                .readTree(api.run("kubectl", "create", "--dry-run=server", "--output=json", "--filename=" + manifests))
+                .at("/spec/template/spec");
+        Path account = Files.createDirectory(folder.resolve("account"));
+        Files.writeString(
+                account.resolve("token"),
+                api.run(
+                                "kubectl",
+                                "create",
+                                "token",
+                                pod.path("serviceAccountName").asText())
+                        .strip());
+        Files.copy(Path.of(cluster("certificate-authority")), account.resolve("ca.crt"));
+        JsonNode container = pod.at("/containers/0");
+        ProcessBuilder job = new ProcessBuilder(
+                "sh", "-c", container.at("/command/4").asText().replace("$$", "$"));
+        Map<String, String> environment = job.environment();
+        environment.keySet().retainAll(List.of("PATH"));
+        container
+                .path("env")
+                .forEach(variable -> environment.put(
+                        variable.path("name").asText(), variable.path("value").asText()));
+        environment.put("API", cluster("server"));
+        environment.put("ACCOUNT", account.toString());
+        return job.redirectErrorStream(true)
+                .redirectOutput(folder.resolve("job.log").toFile())
+                .start();
+    }
+
+    private String cluster(String field) {
+        return api.run("kubectl", "config", "view", "--output=jsonpath={.clusters[0].cluster." + field + "}")
+                .strip();
+    }
+
+    private long refusals() {
+        return Commands.run("cat", folder + "/job.log")
+                .lines()
+                .filter(line -> line.startsWith("curl") && line.contains("429"))
+                .count();
+    }
+
+    private void report(String pod, String isReady) {
+        api.run("kubectl", "patch", "pod/" + pod, "--subresource=status", """
+                --patch={"status": {"phase": "Running", "conditions": [
+                  {"type": "Ready", "status": "%s", "lastTransitionTime": "2020-01-01T00:00:00Z"}]}}
+                """.formatted(isReady));
+    }
+
+    private Map<String, String> uids() {
+        Map<String, String> uids = new TreeMap<>();
+        get("pods")
+                .path("items")
+                .forEach(pod -> uids.put(
+                        pod.at("/metadata/name").asText(),
+                        pod.at("/metadata/uid").asText()));
+        return uids;
+    }
+
+    private JsonNode get(String resource) {
+        try {
+            return api.get(resource);
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+    }
+
+    private void await(BooleanSupplier condition) {
+        PackagedFailover.await(() -> Commands.run("sh", "-c", "tail \"$0\"/*.log", folder.toString()), condition);
+    }
+}
