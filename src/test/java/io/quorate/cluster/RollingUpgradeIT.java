@@ -1,6 +1,7 @@
 package io.quorate.cluster;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.quorate.sandbox.ServerDistribution;
 import io.quorate.sandbox.TestServers;
@@ -12,13 +13,15 @@ import java.util.List;
 import java.util.Map;
 import java.util.UUID;
 import java.util.function.Consumer;
+import java.util.jar.JarFile;
+import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 
-/** Upgrades from the build of the last release that {@code quorate.previous} names. */
+/** Upgrades from the build of a release that {@code quorate.previous} names. */
 @Tag("long")
 @EnabledIfSystemProperty(named = "quorate.previous", matches = ".+", disabledReason = "run bin/test-upgrade")
 class RollingUpgradeIT {
@@ -43,6 +46,16 @@ class RollingUpgradeIT {
         Path target = Path.of(System.getProperty("quorate.previous"), "target");
         try (Stream<Path> libraries = Files.list(target.resolve("lib"))) {
             start(node, "-Xmx768m", Stream.concat(Stream.of(target.resolve("quorate.jar")), libraries));
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+    }
+
+    /** The first release has no log formats, store quota or quorum detection. */
+    private static boolean isFromFirstRelease() {
+        Path jar = Path.of(System.getProperty("quorate.previous"), "target", "quorate.jar");
+        try (JarFile classes = new JarFile(jar.toFile())) {
+            return classes.getEntry("io/quorate/statemachine/Formats.class") == null;
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }
@@ -83,7 +96,10 @@ class RollingUpgradeIT {
                 restart(group, trial, 0, RollingUpgradeIT::startCurrent);
                 restart(group, trial, 1, RollingUpgradeIT::startCurrent);
                 restart(group, trial, 2, RollingUpgradeIT::startPrevious);
-                assertThat(usesFormat2(writes)).isFalse();
+                // Each version leads the other.
+                handOver(group, trial, 2);
+                handOver(group, trial, 0);
+                assertThat(usesFormat2(writes)).isEqualTo(!isFromFirstRelease());
 
                 restart(group, trial, 2, RollingUpgradeIT::startCurrent);
                 group.await("format 2 is active", () -> usesFormat2(writes));
@@ -95,14 +111,20 @@ class RollingUpgradeIT {
             writes.snapshot(group.node(2));
             group.node(2).terminate();
             startPrevious(group.node(2));
-            assertThat(group.node(2).awaitEnd())
-                    .as("the release refuses format 2")
-                    .isEqualTo(1);
+            if (isFromFirstRelease()) {
+                assertThat(group.node(2).awaitEnd())
+                        .as("the release refuses format 2")
+                        .isEqualTo(1);
+            } else {
+                group.awaitHealthy();
+                writes.assertHolds(group.node(2), "before", 1);
+            }
         }
     }
 
     @Test
     void aStoreThatTheReleaseFilledBeyondTheQuotaOpens() {
+        assumeTrue(isFromFirstRelease(), "later releases enforce the quota");
         try (Network network = new LoopbackNetwork(1);
                 NodeGroup group = NodeGroup.of(network, options())) {
             LargeWrites writes = new LargeWrites(group);
@@ -126,7 +148,7 @@ class RollingUpgradeIT {
     }
 
     @Test
-    void aLeaderThatWantsVotesFailsOverAmongNodesThatCannotVote() throws IOException {
+    void anUpgradedLeaderFailsOverAmongNodesOfTheRelease() throws IOException {
         try (MonitoredCluster cluster = new MonitoredCluster(
                 TestServers.topology(ServerDistribution.MYSQL_8_0), "quorate-multi-dc.conf.json", options())) {
             cluster.start(node -> {
@@ -136,14 +158,17 @@ class RollingUpgradeIT {
                     startPrevious(node);
                 }
             });
-            assertThat(cluster.get(0, "nodes").path("warnings")).hasSize(2);
+            if (isFromFirstRelease()) {
+                assertThat(cluster.get(0, "nodes").path("warnings")).hasSize(2);
+            }
+            String votes = isFromFirstRelease() ? "1 of 3 nodes" : "[23] of 3 nodes";
 
             cluster.servers().primary().kill();
 
             assertThat(cluster.awaitRecovery(
                             cluster.servers().primary(),
                             cluster.servers().replicas().get(0)))
-                    .anyMatch(step -> step.contains("1 of 3 nodes"));
+                    .anyMatch(step -> Pattern.compile(votes).matcher(step).find());
         }
     }
 
@@ -154,6 +179,15 @@ class RollingUpgradeIT {
         start.accept(node);
         group.awaitHealthy();
         new LargeWrites(group).assertHolds(node, "before", 1);
+        trial.awaitProgress();
+    }
+
+    private static void handOver(NodeGroup group, Trial trial, int number) {
+        ClusterNode next = group.node(number);
+        group.await(next + " leads", () -> {
+            var unused = next.ask("POST", "/api/v2/raft/transfer/" + next.raftAddress(), "", "");
+            return next.saysItLeads();
+        });
         trial.awaitProgress();
     }
 

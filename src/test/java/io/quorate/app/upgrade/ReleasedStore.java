@@ -23,10 +23,18 @@ import java.util.Optional;
 
 /** An archive with a node's data directory, a dump of its MySQL schema if it has one, and its state at shutdown. */
 enum ReleasedStore {
+    // Written by the first release, commit fbdd4340.
     SINGLE_SQLITE,
     SINGLE_MYSQL,
     RAFT_SQLITE,
-    RAFT_MYSQL;
+    RAFT_MYSQL,
+
+    // Written by commit ac28eb76. A shared backend is always MySQL.
+    FORMAT3_SINGLE_SQLITE,
+    FORMAT3_SINGLE_MYSQL,
+    FORMAT3_RAFT_SQLITE,
+    FORMAT3_RAFT_MYSQL,
+    FORMAT3_SHARED_MYSQL;
 
     static final String STATE = "state.cbor";
     static final String DUMP = "mysql.sql";
@@ -34,11 +42,15 @@ enum ReleasedStore {
             HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).build();
 
     boolean isRaft() {
-        return this == RAFT_SQLITE || this == RAFT_MYSQL;
+        return name().contains("RAFT");
     }
 
     boolean isMysql() {
-        return this == SINGLE_MYSQL || this == RAFT_MYSQL;
+        return name().endsWith("MYSQL");
+    }
+
+    boolean isFormat3() {
+        return name().startsWith("FORMAT3");
     }
 
     String schema() {
@@ -69,6 +81,9 @@ enum ReleasedStore {
                 .put("MySQLHostnameResolveMethod", "none")
                 .put("DiscoverByShowSlaveHosts", true)
                 .put("InstancePollSeconds", 1);
+        if (isFormat3() && !isRaft()) {
+            keys.put("LogMode", this == FORMAT3_SHARED_MYSQL ? "shared" : "single");
+        }
         if (isRaft()) {
             keys.put("RaftEnabled", true)
                     .put("NodeId", "n1")

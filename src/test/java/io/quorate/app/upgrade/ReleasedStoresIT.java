@@ -19,7 +19,7 @@ class ReleasedStoresIT {
     }
 
     @ParameterizedTest
-    @EnumSource(names = {"SINGLE_MYSQL", "RAFT_MYSQL"})
+    @EnumSource(mode = EnumSource.Mode.MATCH_ALL, names = ".*_MYSQL")
     void opensWholeAndKeepsNewWrites(ReleasedStore store, @TempDir Path folder) throws Exception {
         ReleasedStoresTest.check(store, folder, Optional.of(BACKEND));
     }

@@ -11,7 +11,9 @@ import io.quorate.app.process.NodeMode;
 import io.quorate.config.Configuration;
 import io.quorate.config.ConfigurationLoader;
 import io.quorate.config.Surroundings;
+import io.quorate.model.ServerStatus;
 import io.quorate.sandbox.SandboxServer;
+import io.quorate.statemachine.ClusterState;
 import io.quorate.statemachine.StateCodec;
 import java.io.IOException;
 import java.nio.file.FileSystem;
@@ -20,6 +22,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -31,7 +34,7 @@ class ReleasedStoresTest {
     private static final CBORMapper CBOR = new CBORMapper();
 
     @ParameterizedTest
-    @EnumSource(names = {"SINGLE_SQLITE", "RAFT_SQLITE"})
+    @EnumSource(mode = EnumSource.Mode.MATCH_ALL, names = ".*_SQLITE")
     void opensWholeAndKeepsNewWrites(ReleasedStore store, @TempDir Path folder) throws Exception {
         check(store, folder, Optional.empty());
     }
@@ -49,6 +52,9 @@ class ReleasedStoresTest {
         JsonNode written;
         try (Node node = Node.start(configuration, NodeMode.KEYS_ONLY)) {
             awaitState(node, released);
+            if (store.isFormat3()) {
+                assertFencesAndPolicy(node.readModel().state());
+            }
             await().atMost(Duration.ofMinutes(1))
                     .untilAsserted(
                             () -> ReleasedStore.send(node.awaitAddress(), "POST", "/hraftd/key", "{\"new\": \"1\"}"));
@@ -58,6 +64,17 @@ class ReleasedStoresTest {
             awaitState(node, written);
             assertThat(node.readModel().state().keyValues().get("new")).contains("1");
         }
+    }
+
+    /** One fence and one setting come from the snapshot, the others from later entries. */
+    private static void assertFencesAndPolicy(ClusterState state) {
+        assertThat(state.recoveries().servers().all())
+                .filteredOn(status -> status.role() == ServerStatus.Role.PRIMARY)
+                .extracting(ServerStatus::state)
+                .containsExactly(ServerStatus.State.FENCE_PENDING, ServerStatus.State.FENCE_PENDING);
+        assertThat(state.clusters().byName().values())
+                .anySatisfy(cluster -> assertThat(cluster.settings())
+                        .isEqualTo(Map.of("recoverPrimary", "true", "neverPromote", "^backup")));
     }
 
     private static JsonNode restore(ReleasedStore store, Path data, Optional<SandboxServer> backend)
@@ -72,7 +89,7 @@ class ReleasedStoresTest {
                     .execute(
                             Files.readAllLines(data.resolve(ReleasedStore.DUMP)).toArray(String[]::new));
         }
-        return CBOR.readTree(data.resolve(ReleasedStore.STATE).toFile());
+        return read(Files.readAllBytes(data.resolve(ReleasedStore.STATE)));
     }
 
     private static void awaitState(Node node, JsonNode expected) {
@@ -80,8 +97,12 @@ class ReleasedStoresTest {
                 .untilAsserted(() -> assertThat(stateOf(node)).isEqualTo(expected));
     }
 
-    /** Without the format, which a node raises on its own. */
     private static JsonNode stateOf(Node node) throws IOException {
-        return ((ObjectNode) CBOR.readTree(StateCodec.encode(node.readModel().state()))).without("activatedFormat");
+        return read(StateCodec.encode(node.readModel().state()));
+    }
+
+    /** Without the format, which a node raises on its own. */
+    private static JsonNode read(byte[] state) throws IOException {
+        return ((ObjectNode) CBOR.readTree(state)).without("activatedFormat");
     }
 }

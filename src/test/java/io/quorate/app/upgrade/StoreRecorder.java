@@ -2,6 +2,8 @@ package io.quorate.app.upgrade;
 
 import static org.awaitility.Awaitility.await;
 
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.ObjectMapper;
 import io.quorate.sandbox.SandboxServer;
 import io.quorate.sandbox.SandboxTopology;
 import io.quorate.sandbox.ServerDistribution;
@@ -19,7 +21,9 @@ import java.sql.Connection;
 import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.sql.Statement;
+import java.sql.Timestamp;
 import java.time.Duration;
+import java.time.temporal.Temporal;
 import java.util.ArrayList;
 import java.util.HexFormat;
 import java.util.List;
@@ -30,7 +34,7 @@ import java.util.stream.Stream;
 
 /**
  * Records each missing {@link ReleasedStore}. Runs the released jars, whose {@code target} directory is the argument,
- * through metadata changes, a failover, a snapshot and further changes.
+ * through metadata changes, a failover, a snapshot, a second failover and further changes.
  */
 public final class StoreRecorder {
 
@@ -52,7 +56,7 @@ public final class StoreRecorder {
         for (ReleasedStore store : ReleasedStore.values()) {
             if (!Files.exists(store.archive())) {
                 try (SandboxTopology servers = TestServers.topology(ServerDistribution.MYSQL_8_0)
-                        .replicas(1)
+                        .replicas(2)
                         .start()) {
                     recorder.record(store, servers);
                 }
@@ -71,7 +75,7 @@ public final class StoreRecorder {
         Object loader = type("config.ConfigurationLoader").getConstructors()[0].newInstance(environment);
         Object configuration = call(call(call(loader, "load", file), "configuration"), "orElseThrow");
         Object model;
-        try (AutoCloseable node = (AutoCloseable) call(type("app.Node"), "start", configuration)) {
+        try (AutoCloseable node = (AutoCloseable) call(type("app.node.Node"), "start", configuration)) {
             fill(store, (InetSocketAddress) call(node, "awaitAddress"), servers);
             model = call(node, "readModel");
         }
@@ -92,13 +96,9 @@ public final class StoreRecorder {
         String primary = "127.0.0.1/" + servers.primary().port();
         String replica = "127.0.0.1/" + servers.replicas().get(0).port();
         String cluster = servers.primary().key().toString();
-        get(node, "discover/" + primary, "discover/" + replica);
-        await().atMost(Duration.ofSeconds(30))
-                .untilAsserted(() -> ReleasedStore.send(
-                        node,
-                        "PUT",
-                        "/api/v2/clusters/" + cluster + "/policy",
-                        "{\"settings\": {\"recoverPrimary\": \"true\"}}"));
+        String survivor = "127.0.0.1/" + servers.replicas().get(1).port();
+        get(node, "discover/" + primary, "discover/" + replica, "discover/" + survivor);
+        setPolicy(node, cluster, "\"recoverPrimary\": \"true\"");
         get(
                 node,
                 "set-cluster-alias/" + cluster + "?alias=shop",
@@ -108,25 +108,47 @@ public final class StoreRecorder {
                         + servers.replicas().get(0).key(),
                 "flush-binary-logs/" + replica,
                 "snapshot-topologies");
-        servers.primary().kill();
-        await().atMost(Duration.ofSeconds(60))
-                .until(() -> ReleasedStore.send(node, "GET", "/api/audit-recovery", "")
-                        .contains("\"IsSuccessful\":true"));
-        // A single node takes a snapshot every 1,000 changes.
+        failOver(node, servers.primary(), 1);
+        // Without Raft, a node takes a snapshot every 1,000 changes.
         for (int i = 0; i < (store.isRaft() ? 3 : 1000); i++) {
             ReleasedStore.send(node, "POST", "/hraftd/key", "{\"counter\": \"" + i + "\"}");
         }
         if (store.isRaft()) {
             get(node, "raft-snapshot");
         }
+        get(node, "ack-all-recoveries?comment=seen");
+        setPolicy(node, "shop", "\"recoverPrimary\": \"true\", \"neverPromote\": \"^backup\"");
+        failOver(node, servers.replicas().get(0), 2);
         get(
                 node,
-                "ack-all-recoveries?comment=seen",
-                "begin-downtime/" + replica + "/dba/upgrade/1h",
-                "begin-maintenance/" + replica + "/dba/upgrade",
-                "register-hostname-unresolve/" + replica + "/localhost",
+                "begin-downtime/" + survivor + "/dba/upgrade/1h",
+                "begin-maintenance/" + survivor + "/dba/upgrade",
+                "register-hostname-unresolve/" + survivor + "/localhost",
                 "disable-global-recoveries");
         ReleasedStore.send(node, "POST", "/hraftd/key", "{\"last\": \"größe\"}");
+    }
+
+    private static void setPolicy(InetSocketAddress node, String cluster, String settings) {
+        await().atMost(Duration.ofSeconds(30))
+                .untilAsserted(() -> ReleasedStore.send(
+                        node, "PUT", "/api/v2/clusters/" + cluster + "/policy", "{\"settings\": {" + settings + "}}"));
+    }
+
+    private static void failOver(InetSocketAddress node, SandboxServer primary, int recoveries) {
+        await().atMost(Duration.ofSeconds(60))
+                .until(() -> read(node, "/api/v2/clusters/" + primary.key() + "/why")
+                        .at("/primary/isRepaired")
+                        .asBoolean());
+        primary.kill();
+        await().atMost(Duration.ofSeconds(60))
+                .until(() -> read(node, "/api/audit-recovery").findValues("IsSuccessful").stream()
+                                .filter(JsonNode::asBoolean)
+                                .count()
+                        == recoveries);
+    }
+
+    private static JsonNode read(InetSocketAddress node, String path) throws Exception {
+        return new ObjectMapper().readTree(ReleasedStore.send(node, "GET", path, ""));
     }
 
     private static void get(InetSocketAddress node, String... paths) {
@@ -143,11 +165,12 @@ public final class StoreRecorder {
             String name = schema + "." + table.get(0);
             lines.add(
                     query("SHOW CREATE TABLE " + name).get(0).get(1).toString().replace('\n', ' '));
-            lines.add("INSERT INTO " + name + " VALUES "
-                    + query("SELECT * FROM " + name).stream()
-                            .map(row ->
-                                    row.stream().map(StoreRecorder::literal).collect(Collectors.joining(",", "(", ")")))
-                            .collect(Collectors.joining(",")));
+            String rows = query("SELECT * FROM " + name).stream()
+                    .map(row -> row.stream().map(StoreRecorder::literal).collect(Collectors.joining(",", "(", ")")))
+                    .collect(Collectors.joining(","));
+            if (!rows.isEmpty()) {
+                lines.add("INSERT INTO " + name + " VALUES " + rows);
+            }
         }
         return lines;
     }
@@ -155,6 +178,9 @@ public final class StoreRecorder {
     private static String literal(Object value) {
         if (value instanceof String text) {
             return literal(text.getBytes(StandardCharsets.UTF_8));
+        }
+        if (value instanceof Temporal || value instanceof Timestamp) {
+            return "'" + value + "'";
         }
         return value instanceof byte[] bytes ? "X'" + HexFormat.of().formatHex(bytes) + "'" : String.valueOf(value);
     }

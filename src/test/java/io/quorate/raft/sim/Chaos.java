@@ -200,21 +200,20 @@ final class Chaos {
         }
     }
 
-    /** Some node lags first, so that the victim's vote can elect a leader without the latest entries. */
+    /** A minority lags first, so that the victim's vote can elect a leader without the latest entries. */
     private void rollBackLater() {
         world.schedule().in(dice.around(Schedule.SECOND), "chaos", "prepares a rollback", () -> {
             if (world.isHealed()) {
                 return;
             }
             long lagMillis = dice.between(200, 900);
-            if (!world.isCalm()) {
-                last(
-                        lagMillis + 1,
-                        partitions.alone(
-                                dice.pick(List.copyOf(world.machines())).id()));
-            }
+            List<Machine> lagging = new ArrayList<>(world.machines());
+            dice.shuffle(lagging);
+            lagging.subList(world.isCalm() ? 0 : (world.plan().voters() - 1) / 2, lagging.size())
+                    .clear();
+            lagging.forEach(machine -> last(lagMillis + 1, partitions.alone(machine.id())));
             world.schedule().in(lagMillis * Schedule.MILLI, "chaos", "rolls back", () -> {
-                copies.restore(victim());
+                copies.restore(victim(), lagging);
                 rollBackLater();
             });
         });

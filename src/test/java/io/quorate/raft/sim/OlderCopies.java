@@ -15,6 +15,9 @@ final class OlderCopies {
 
     private static final long UNTIL_READMITTED = 30 * Plan.ELECTION_TIMEOUT.toNanos();
 
+    /** After the victim's start; less than the time for which it waits for reports. */
+    private static final long LATEST_CONTACT = 2_500 * Schedule.MILLI;
+
     private final World world;
     private final Operator operator;
     private final Runnable endOtherFaults;
@@ -43,7 +46,7 @@ final class OlderCopies {
         });
     }
 
-    void restore(Machine victim) {
+    void restore(Machine victim, List<Machine> lagging) {
         List<Machine.Copy> own = copies.stream()
                 .filter(copy -> copy.incarnation().equals(victim.incarnation()))
                 .toList();
@@ -57,13 +60,20 @@ final class OlderCopies {
         endOtherFaults.run();
         world.network().heal();
         victim.rollBack(dice.pick(own));
+        long downtime = dice.between(0, 3 * Schedule.SECOND);
+        double restarts = dice.pick(List.of(0.0, 0.5, 1.0));
         for (Machine other : world.machines()) {
-            if (other != victim && dice.chance(0.3)) {
+            if (other != victim && !lagging.contains(other) && dice.chance(restarts)) {
                 other.crash();
-                other.start();
+                world.schedule()
+                        .in(
+                                downtime + dice.between(0, LATEST_CONTACT),
+                                other.id().text(),
+                                "restarts",
+                                other::startIfDown);
             }
         }
-        world.schedule().in(dice.between(0, 3 * Schedule.SECOND), victim.id().text(), "starts from a copy", () -> {
+        world.schedule().in(downtime, victim.id().text(), "starts from a copy", () -> {
             victim.startIfDown();
             connectLate(victim.id(), dice.pick(List.copyOf(world.machines())).id());
             awaitReadmission(victim, world.schedule().now());
@@ -72,7 +82,7 @@ final class OlderCopies {
 
     private void connectLate(NodeId victim, NodeId other) {
         world.network().cut(other, victim);
-        world.schedule().in(dice.between(0, 2_500 * Schedule.MILLI), "chaos", "connects", () -> {
+        world.schedule().in(dice.between(0, LATEST_CONTACT), "chaos", "connects", () -> {
             world.network().uncut(other, victim);
             world.network().heal();
         });
