@@ -1,0 +1,47 @@
+package io.quorate.cluster;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.quorate.cluster.NodeSoak.Programme;
+import io.quorate.cluster.NodeSoak.Round;
+import io.quorate.sandbox.TestServers;
+import io.quorate.story.NodeSoakServers;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import org.junit.jupiter.api.Assumptions;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Test;
+
+/** A few fixed rounds of the node soak; {@code bin/bench node-soak} plays more, with a stricter limit. */
+class NodeSoakIT {
+
+    private static final Duration LIMIT = Duration.ofMinutes(2);
+
+    @BeforeAll
+    static void requireFaults() {
+        NodeSoakCluster.unavailable().ifPresent(Assumptions::abort);
+    }
+
+    @Test
+    void threeNodesHealAndFailOver() {
+        play(
+                "3+MOVE@1+CLOCK_BACK@0",
+                "3+ROLLBACK@1+CLOCK_FORWARD@0",
+                "3+HUNG_DISK@0+ONE_WAY_IN@1+KILL_LEADER",
+                "3+FULL_DISK@1+RESETS@0");
+    }
+
+    private static void play(String... scripts) {
+        List<Round> rounds = new ArrayList<>();
+        NodeSoak.play(
+                TestServers.sandbox(NodeSoakServers.DISTRIBUTION),
+                new Programme(1, 1, scripts.length, LIMIT, false, List.of(scripts)),
+                round -> {
+                    System.out.println("[node soak] " + round);
+                    rounds.add(round);
+                },
+                System.out::println);
+        assertThat(rounds).hasSize(scripts.length);
+    }
+}
