@@ -138,11 +138,14 @@ class BlockedNodeIT {
         }
     }
 
-    /** The kernel keeps a thread that waits for a frozen file system, so until the thaw the process is a zombie. */
+    /**
+     * The kernel cannot finish an exit on a frozen file system: until the thaw the process is a zombie, or waits to close its
+     * files. In both states it has no command line.
+     */
     private static boolean hasExited(ClusterNode node) {
         try {
-            return Files.readString(Path.of("/proc/" + node.process().pid() + "/status"))
-                    .contains("State:\tZ");
+            return Files.readString(Path.of("/proc/" + node.process().pid() + "/cmdline"))
+                    .isEmpty();
         } catch (IOException gone) {
             return true;
         }
