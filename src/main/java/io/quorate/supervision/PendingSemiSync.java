@@ -5,7 +5,6 @@ import io.quorate.model.InstanceKey;
 import io.quorate.model.Observation;
 import io.quorate.model.SemiSyncSettings;
 import io.quorate.model.Topology;
-import io.quorate.operations.plan.server.EnablePendingSemiSync;
 import io.quorate.operations.run.OperationReport;
 import io.quorate.operations.run.OperationRequest;
 import io.quorate.recovery.run.RecoveryServices;

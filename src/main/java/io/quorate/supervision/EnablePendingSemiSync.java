@@ -1,4 +1,4 @@
-package io.quorate.operations.plan.server;
+package io.quorate.supervision;
 
 import io.quorate.model.Instance;
 import io.quorate.model.InstanceKey;
@@ -21,7 +21,7 @@ import java.util.List;
  *
  * @param settings those of the primary that it replaced
  */
-public record EnablePendingSemiSync(InstanceKey key, SemiSyncSettings settings) implements Operation {
+record EnablePendingSemiSync(InstanceKey key, SemiSyncSettings settings) implements Operation {
 
     @Override
     public String name() {
@@ -68,7 +68,7 @@ public record EnablePendingSemiSync(InstanceKey key, SemiSyncSettings settings) 
                 List.of());
     }
 
-    public static boolean isPossible(Instance primary, Topology topology) {
+    static boolean isPossible(Instance primary, Topology topology) {
         return !primary.isReadOnly()
                 && (!primary.isReplica() || topology.isAncestor(primary.key(), primary.key()))
                 && SemiSyncSettings.canCommit(primary.semiSync(), acknowledgers(primary, topology));
