@@ -15,6 +15,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.Predicate;
 
 /**
  * Records gaps in the {@code incomplete-data} tag, because probes do not keep showing them: a MariaDB position moves past a gap,
@@ -31,14 +32,23 @@ final class GapTags {
     /** The last probes of MariaDB servers without a source; a restored server shows its real position only then. */
     private Map<InstanceKey, Instance> unattached = Map.of();
 
-    /** Call with all clusters, once per round. */
-    synchronized List<NoteChange> changes(Collection<Topology> clusters) {
+    /**
+     * Call with all clusters, once per round.
+     *
+     * @param isExamined false for a server whose earlier findings are only carried over
+     */
+    synchronized List<NoteChange> changes(Collection<Topology> clusters, Predicate<Member> isExamined) {
         Map<InstanceKey, Sighting> seen = new HashMap<>();
         Map<InstanceKey, Instance> alone = new HashMap<>();
         List<NoteChange> changes = new ArrayList<>();
         for (Topology topology : clusters) {
             for (Member member : topology.members()) {
                 if (!member.isLastCheckValid()) {
+                    continue;
+                }
+                if (!isExamined.test(member)) {
+                    carryOver(member.key(), sightings, seen);
+                    carryOver(member.key(), unattached, alone);
                     continue;
                 }
                 Instance server = member.instance().orElseThrow();
@@ -56,6 +66,13 @@ final class GapTags {
         sightings = seen;
         unattached = alone;
         return changes;
+    }
+
+    private static <T> void carryOver(InstanceKey key, Map<InstanceKey, T> before, Map<InstanceKey, T> after) {
+        T finding = before.get(key);
+        if (finding != null) {
+            after.put(key, finding);
+        }
     }
 
     /**

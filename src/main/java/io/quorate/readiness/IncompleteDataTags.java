@@ -10,6 +10,8 @@ import io.quorate.recovery.plan.IncompleteData;
 import io.quorate.statemachine.NoteChange;
 import java.time.Duration;
 import java.util.List;
+import java.util.Set;
+import java.util.function.Predicate;
 
 /**
  * Tags each replica that is filtered or below a filtered server, so that the missing rows stay known after the filter is
@@ -21,28 +23,30 @@ public final class IncompleteDataTags {
 
     private IncompleteDataTags() {}
 
-    /** The next round repeats a proposal that failed. */
+    /** The server's next probe repeats a proposal that failed. */
     public static void start(ActorSystem<?> system, ReadModel readModel, ReplicatedLog log) {
         GapTags gaps = new GapTags();
+        NewProbes probes = new NewProbes();
         PeriodicTask.each(EVERY, system, "Tagging of incomplete replicas failed", () -> {
             if (readModel.leadership().isLeader()) {
                 List<Topology> clusters = readModel.view().clusters().stream()
                         .map(cluster -> cluster.topology())
                         .toList();
-                clusters.forEach(cluster -> missing(cluster).forEach(log::propose));
-                gaps.changes(clusters).forEach(log::propose);
+                Set<Member> probed = probes.select(clusters);
+                clusters.forEach(cluster -> missing(cluster, probed::contains).forEach(log::propose));
+                gaps.changes(clusters, probed::contains).forEach(log::propose);
                 ReusedGtidTags.changes(readModel.view()).forEach(log::propose);
             }
         });
     }
 
-    static List<NoteChange.PutTag> missing(Topology topology) {
-        return topology.primary().stream()
-                .flatMap(primary -> topology.members().stream()
-                        .filter(Member::isLastCheckValid)
-                        .filter(member -> !member.annotations().tags().containsKey(IncompleteData.TAG))
-                        .filter(member -> IncompleteData.filterBetween(member, primary, topology)
-                                .isPresent()))
+    static List<NoteChange.PutTag> missing(Topology topology, Predicate<Member> isExamined) {
+        return topology.members().stream()
+                .filter(member -> isExamined.test(member) && member.isLastCheckValid())
+                .filter(member -> !member.annotations().tags().containsKey(IncompleteData.TAG))
+                .filter(member -> topology.primary()
+                        .flatMap(primary -> IncompleteData.filterBetween(member, primary, topology))
+                        .isPresent())
                 .map(member -> new NoteChange.PutTag(member.key(), IncompleteData.TAG, IncompleteData.FILTERED))
                 .toList();
     }

@@ -41,6 +41,18 @@ class GapTagsTest {
     }
 
     @Test
+    void findingsOutlastRoundsWithoutANewProbe() {
+        String hole = "p gtid=1-40\n+ r gtid=1-7,30-40";
+        round(hole);
+        tags.changes(List.of(Topologies.parse(hole)), member -> false);
+        assertThat(round(hole + " seen=0s")).singleElement().isInstanceOf(NoteChange.PutTag.class);
+
+        round(PRIMARY + "r gtid=0-2-7");
+        tags.changes(List.of(Topologies.parse(PRIMARY + "r gtid=0-2-7")), member -> false);
+        assertThat(round(PRIMARY + "+ r gtid=0-1-42 binlog-state=0-1-42")).containsExactly(put("gap 0-2-37"));
+    }
+
+    @Test
     void aHoleThatWasFilledIsForgotten() {
         round("p gtid=1-40\n+ r gtid=1-7,30-40");
         round("p gtid=1-40\n+ r gtid=1-40");
@@ -88,7 +100,7 @@ class GapTagsTest {
     }
 
     private List<NoteChange> round(String drawing) {
-        return tags.changes(List.of(Topologies.parse(drawing)));
+        return tags.changes(List.of(Topologies.parse(drawing)), member -> true);
     }
 
     private List<NoteChange> tagged(String drawing, String value) {
@@ -100,10 +112,12 @@ class GapTagsTest {
                 Optional.empty(),
                 new TreeMap<>(Map.of(ReplicationGap.TAG, value)),
                 "");
-        return tags.changes(List.of(Topology.of(
-                drawn.name(),
-                drawn.members().stream().map(Member::observation).toList(),
-                server -> server.equals(key("r")) ? tag : Annotations.NONE)));
+        return tags.changes(
+                List.of(Topology.of(
+                        drawn.name(),
+                        drawn.members().stream().map(Member::observation).toList(),
+                        server -> server.equals(key("r")) ? tag : Annotations.NONE)),
+                member -> true);
     }
 
     private static NoteChange put(String value) {

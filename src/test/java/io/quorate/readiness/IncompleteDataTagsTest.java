@@ -22,7 +22,7 @@ class IncompleteDataTagsTest {
                 + db7
                 """);
 
-        assertThat(IncompleteDataTags.missing(topology))
+        assertThat(IncompleteDataTags.missing(topology, member -> true))
                 .extracting(NoteChange.PutTag::key)
                 .containsExactlyInAnyOrder(key("db2"), key("db3"), key("db6"));
     }

@@ -20,8 +20,6 @@ public record GtidSource(UUID uuid, String tag) implements Comparable<GtidSource
         int high = Long.compareUnsigned(a.getMostSignificantBits(), b.getMostSignificantBits());
         return high != 0 ? high : Long.compareUnsigned(a.getLeastSignificantBits(), b.getLeastSignificantBits());
     };
-    private static final Comparator<GtidSource> ORDER =
-            Comparator.comparing(GtidSource::uuid, BY_BYTES).thenComparing(GtidSource::tag);
 
     public GtidSource {
         tag = lowerCase(tag);
@@ -53,7 +51,8 @@ public record GtidSource(UUID uuid, String tag) implements Comparable<GtidSource
 
     @Override
     public int compareTo(GtidSource other) {
-        return ORDER.compare(this, other);
+        int byUuid = BY_BYTES.compare(uuid, other.uuid);
+        return byUuid != 0 ? byUuid : tag.compareTo(other.tag);
     }
 
     /** {@code uuid} or {@code uuid:tag}. */

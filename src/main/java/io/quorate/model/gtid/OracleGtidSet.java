@@ -73,8 +73,12 @@ public final class OracleGtidSet implements GtidSet {
     @Override
     public boolean contains(GtidSet other) {
         if (other instanceof OracleGtidSet that) {
-            return that.intervals.entrySet().stream()
-                    .allMatch(e -> numbers(e.getKey()).contains(e.getValue()));
+            for (Map.Entry<GtidSource, Intervals> theirs : that.intervals.entrySet()) {
+                if (!numbers(theirs.getKey()).contains(theirs.getValue())) {
+                    return false;
+                }
+            }
+            return true;
         }
         return other.isEmpty();
     }

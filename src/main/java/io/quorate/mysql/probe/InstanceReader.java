@@ -11,6 +11,7 @@ import io.quorate.model.Privileges;
 import io.quorate.model.PromotionRule;
 import io.quorate.model.ReplicationChannel;
 import io.quorate.model.ReplicationLag;
+import io.quorate.model.ServerVersion;
 import io.quorate.model.UserPattern;
 import io.quorate.model.gtid.GtidSet;
 import io.quorate.model.gtid.MariaDbGtidSet;
@@ -27,6 +28,7 @@ import java.util.Optional;
 import java.util.SortedSet;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /** Makes an {@link Instance} of the answers of one probe. Used by one thread at a time. */
 public final class InstanceReader {
@@ -35,6 +37,9 @@ public final class InstanceReader {
     private final PeerNames names;
     private final GtidCache gtids = new GtidCache();
     private final SettingsReader serverSettings = new SettingsReader();
+    private List<String> lastGrants = List.of();
+    private @Nullable ServerVersion lastVersion;
+    private List<String> lastMissing = List.of();
 
     /** @param names what to make of the names that the server reports of others */
     public InstanceReader(Settings.Probing settings, PeerNames names) {
@@ -276,11 +281,16 @@ public final class InstanceReader {
                 .collect(Collectors.joining(" "));
     }
 
-    /** Empty also when the grants were not read. */
-    private static List<String> missingPrivileges(ProbeRows reading) {
+    /** Empty also when the grants were not read. They are parsed only when they change. */
+    private List<String> missingPrivileges(ProbeRows reading) {
         List<String> grants = reading.rows(ProbeQuery.GRANTS).stream()
                 .flatMap(row -> Row.firstOf(List.of(row)).stream())
                 .toList();
-        return grants.isEmpty() ? List.of() : Privileges.missing(grants, reading.version());
+        if (!grants.equals(lastGrants) || !reading.version().equals(lastVersion)) {
+            lastMissing = grants.isEmpty() ? List.of() : Privileges.missing(grants, reading.version());
+            lastGrants = grants;
+            lastVersion = reading.version();
+        }
+        return lastMissing;
     }
 }
