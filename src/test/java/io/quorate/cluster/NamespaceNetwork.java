@@ -275,11 +275,17 @@ public final class NamespaceNetwork implements Network {
         remove(name);
     }
 
-    /** Links go with their namespaces; both go as far as they are there. */
+    /**
+     * Removes the owner's links, namespaces and bridges. The links are deleted by name, because the kernel keeps a deleted
+     * namespace and its links for as long as a socket in it retransmits.
+     */
     private static void remove(String owner) {
         for (String line : Commands.run("ip", "netns", "list").split("\n")) {
             String namespace = line.split(" ")[0];
             if (namespace.startsWith(owner + "n")) {
+                String node = namespace.substring(owner.length() + 1);
+                Commands.succeeds("ip", "link", "del", owner + "i" + node);
+                Commands.succeeds("ip", "link", "del", owner + "o" + node);
                 Commands.succeeds("ip", "netns", "del", namespace);
             }
         }

@@ -1,0 +1,29 @@
+package io.quorate.cluster;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.io.IOException;
+import java.io.InputStream;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import org.junit.jupiter.api.Assumptions;
+import org.junit.jupiter.api.Test;
+
+class NamespaceNetworkIT {
+
+    /** An open handle keeps a deleted namespace alive, as the retransmitting socket of a killed node does. */
+    @Test
+    void aNetworkOpensWhileTheKernelStillHoldsTheNamespacesOfTheLastOne() throws IOException {
+        NamespaceNetwork.unavailable().ifPresent(Assumptions::abort);
+        InputStream handle;
+        try (NamespaceNetwork first = NamespaceNetwork.open(1)) {
+            String namespace = first.places().get(0).prefix().get(3);
+            handle = Files.newInputStream(Path.of("/run/netns", namespace));
+        }
+        try (handle;
+                NamespaceNetwork second = NamespaceNetwork.open(1)) {
+            assertThat(Commands.run("ip", "route", "get", second.places().get(0).outer()))
+                    .contains(second.hostAddress());
+        }
+    }
+}
