@@ -76,12 +76,14 @@ public final class LeaderProxy {
     private final AtomicReference<Optional<PoolKey>> poolKey = new AtomicReference<>(Optional.empty());
     private final ActorSystem<?> system;
     private final LocalMember seat;
+    private final LeaderWatch watch;
     private final ConnectionPoolSettings pool;
     private final HttpsConnectionContext tls;
 
     public LeaderProxy(ActorSystem<?> system, LocalMember seat) {
         this.system = system;
         this.seat = seat;
+        this.watch = new LeaderWatch(system, seat.group());
         this.pool = poolSettings(system);
         this.tls = seat.tls()
                 .map(ConnectionContext::httpsClient)
@@ -137,7 +139,9 @@ public final class LeaderProxy {
         if (uri.isEmpty()) {
             return unavailable("the leader is " + status.leader().get() + ", but its HTTP address is not known yet");
         }
-        return send(rewritten(request, uri.get(), status.self()), uri.get(), poolFor(status.term()), isChange);
+        return watch.whileAlive(
+                status.leader().get(),
+                send(rewritten(request, uri.get(), status.self()), uri.get(), poolFor(status.term()), isChange));
     }
 
     /**

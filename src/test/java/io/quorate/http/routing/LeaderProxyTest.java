@@ -20,6 +20,7 @@ import java.io.UncheckedIOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.ServerSocket;
+import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -283,6 +284,37 @@ class LeaderProxyTest {
             assertThat(get("/api/tag/db1/3306?tag=x=1"))
                     .startsWith("HTTP/1.1 500")
                     .contains("It is not known whether this took effect", "X-Request-Id: ");
+        }
+    }
+
+    @Test
+    void aLeaderThatVanishesWithoutClosingTheConnectionMeansThatTheOutcomeIsUnknown() throws IOException {
+        try (ServerSocket mute = new ServerSocket(0, 1, InetAddress.getLoopbackAddress());
+                RawClient client = new RawClient(followerServer.address())) {
+            leaderIsAt(mute.getLocalPort());
+            client.send(lines("GET /api/tag/db1/3306?tag=x=1 HTTP/1.1", "Host: x", "Connection: close", "", ""));
+            try (var unanswered = mute.accept()) {
+                FOLLOWERS_GROUP.put("n2", "10.0.0.2:10008", "http://127.0.0.1:" + mute.getLocalPort(), false);
+                FOLLOWERS_GROUP.ledBy("n3");
+                assertThat(client.readAll()).startsWith("HTTP/1.1 500");
+            }
+        }
+    }
+
+    @Test
+    void aFormerLeaderThatIsStillActiveMayTakeItsTime() throws IOException, InterruptedException {
+        try (ServerSocket slow = new ServerSocket(0, 1, InetAddress.getLoopbackAddress());
+                RawClient client = new RawClient(followerServer.address())) {
+            leaderIsAt(slow.getLocalPort());
+            client.send(lines("GET /api/tag/db1/3306?tag=x=1 HTTP/1.1", "Host: x", "Connection: close", "", ""));
+            try (var accepted = slow.accept()) {
+                FOLLOWERS_GROUP.ledBy("n3");
+                Thread.sleep(6_000);
+                accepted.getOutputStream()
+                        .write(lines("HTTP/1.1 200 OK", "Content-Length: 0", "", "")
+                                .getBytes(StandardCharsets.UTF_8));
+                assertThat(client.readAll()).startsWith("HTTP/1.1 200");
+            }
         }
     }
 

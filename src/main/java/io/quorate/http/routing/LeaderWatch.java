@@ -1,0 +1,67 @@
+package io.quorate.http.routing;
+
+import akka.actor.Cancellable;
+import akka.actor.typed.ActorSystem;
+import akka.http.javadsl.model.HttpResponse;
+import io.quorate.log.Group;
+import io.quorate.log.GroupStatus;
+import io.quorate.log.OutcomeUnknown;
+import java.time.Duration;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.TimeoutException;
+import java.util.concurrent.atomic.AtomicInteger;
+import org.jspecify.annotations.NullMarked;
+
+/**
+ * Ends the wait for a forwarded request when the leader that received it has vanished. A lost host or a paused process
+ * closes no connection, and the idle timeout has to be long enough for a recovery.
+ */
+@NullMarked
+final class LeaderWatch {
+
+    private static final Duration INTERVAL = Duration.ofSeconds(1);
+
+    /** Longer than an election, after which a former leader that is alive counts as active again. */
+    private static final int CHECKS_UNTIL_LOST = 5;
+
+    private final ActorSystem<?> system;
+    private final Group group;
+
+    LeaderWatch(ActorSystem<?> system, Group group) {
+        this.system = system;
+        this.group = group;
+    }
+
+    /** Returns the response, or fails with {@link OutcomeUnknown} once the node neither leads nor is active. */
+    CompletionStage<HttpResponse> whileAlive(String node, CompletionStage<HttpResponse> response) {
+        CompletableFuture<HttpResponse> result = new CompletableFuture<>();
+        AtomicInteger missed = new AtomicInteger();
+        Runnable check = () -> {
+            if (isAlive(group.status(), node)) {
+                missed.set(0);
+            } else if (missed.incrementAndGet() >= CHECKS_UNTIL_LOST) {
+                result.completeExceptionally(new OutcomeUnknown(
+                        "the request was forwarded to the leader " + node + ", which then stopped responding",
+                        new TimeoutException()));
+            }
+        };
+        Cancellable checks =
+                system.scheduler().scheduleWithFixedDelay(INTERVAL, INTERVAL, check, system.executionContext());
+        var unused = response.whenComplete((answer, failure) -> {
+            if (failure != null) {
+                result.completeExceptionally(failure);
+            } else if (!result.complete(answer)) {
+                answer.discardEntityBytes(system);
+            }
+        });
+        return result.whenComplete((answer, failure) -> checks.cancel());
+    }
+
+    private static boolean isAlive(GroupStatus status, String node) {
+        return status.leader().isPresent()
+                && (status.leader().get().equals(node)
+                        || status.members().stream()
+                                .anyMatch(member -> member.id().equals(node) && member.active()));
+    }
+}
