@@ -8,6 +8,7 @@ import io.quorate.readmodel.FleetView;
 import io.quorate.readmodel.Heirs;
 import io.quorate.readmodel.Quarantined;
 import io.quorate.recovery.plan.outlook.Outlook;
+import io.quorate.text.ShellWord;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
@@ -91,8 +92,9 @@ final class Remarks {
                 .filter(quarantined -> quarantined.key().equals(key))
                 .findFirst()
                 .map(quarantined -> "it has transactions that " + heir + " never had ("
-                        + quarantined.own().toLine() + "); save them: quorate-client export-transactions " + key
-                        + ", then rebuild it: quorate-client rejoin " + key + " --clone")
+                        + quarantined.own().toLine() + "); save them: quorate-client export-transactions "
+                        + ShellWord.of(key)
+                        + ", then rebuild it: quorate-client rejoin " + ShellWord.of(key) + " --clone")
                 .orElse((head.isLastCheckValid() ? "" : "once it is reachable again, ")
                         + "make it a replica: quorate-client " + returning(head, heir));
         return key + " was replaced by " + heir + "; " + then;
@@ -100,7 +102,9 @@ final class Remarks {
 
     /** Two co-primaries that a third server replaced still replicate from each other, and whoever replicates is moved. */
     private static String returning(Member head, InstanceKey heir) {
-        return head.isCoPrimary() ? "relocate " + head.key() + " " + heir : "rejoin " + head.key();
+        return head.isCoPrimary()
+                ? "relocate " + ShellWord.of(head.key()) + " " + ShellWord.of(heir)
+                : "rejoin " + ShellWord.of(head.key());
     }
 
     /** A primary that takes no writes is a failure only where it may be opened, and not while somebody works on it. */
@@ -111,7 +115,7 @@ final class Remarks {
         return isClosed
                 ? Optional.of("writes are unavailable: the primary "
                         + heads.get(0).key() + " is read-only; run: quorate-client set-writeable "
-                        + heads.get(0).key())
+                        + ShellWord.of(heads.get(0).key()))
                 : Optional.empty();
     }
 

@@ -5,6 +5,7 @@ import io.quorate.mysql.Cloning;
 import io.quorate.mysql.Cloning.Copy;
 import io.quorate.mysql.ServerGateway;
 import io.quorate.mysql.sql.ServerException;
+import io.quorate.text.ShellWord;
 import java.time.Duration;
 import java.util.Optional;
 import org.slf4j.Logger;
@@ -112,7 +113,8 @@ final class CloneRunner {
 
     private String absent(ServerException last) {
         return "it has not restarted: mysqld restarts after CLONE only under a supervisor process (error 3707)."
-                + " Start it, run set-read-only " + line.key() + ", then rejoin " + line.key()
+                + " Start it, run set-read-only " + ShellWord.of(line.key()) + ", then rejoin "
+                + ShellWord.of(line.key())
                 + " unless it is replicating; last error: " + last.getMessage();
     }
 }

@@ -9,6 +9,7 @@ import io.quorate.operations.plan.Step;
 import io.quorate.operations.plan.Strand;
 import io.quorate.recovery.plan.RecoveryPolicy.RelayLogs;
 import io.quorate.settings.RecoveryKeys;
+import io.quorate.text.ShellWord;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -112,8 +113,9 @@ public final class DeadPrimaryPlanner {
 
         if (failure.designated().isEmpty() && selection.canAcknowledge(selection.holders(winner))) {
             String remedy = "; they may be acknowledged semi-sync commits. Bring " + failure.failed()
-                    + " back, or give them up by naming the successor: quorate-client recover -i " + failure.failed()
-                    + " -d " + winner.contender().key();
+                    + " back, or give them up by naming the successor: quorate-client recover -i "
+                    + ShellWord.of(failure.failed())
+                    + " -d " + ShellWord.of(winner.contender().key());
             return new Refusal(
                     selection.lossNotes(winner).stream()
                             .map(note -> note + remedy)

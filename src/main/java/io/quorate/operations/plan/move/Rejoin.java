@@ -29,6 +29,7 @@ import io.quorate.operations.plan.Stage;
 import io.quorate.operations.plan.Step;
 import io.quorate.operations.plan.Strand;
 import io.quorate.operations.plan.Strand.IfItFails;
+import io.quorate.text.ShellWord;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -160,7 +161,7 @@ public record Rejoin(InstanceKey server, InstanceKey below, boolean isCloned) im
         return Optional.of(new Refusal(
                 RefusalCode.OWN_TRANSACTIONS,
                 key + " has transactions that " + pair.successor().key() + " never had: " + own,
-                "keep it read-only, and save them: quorate-client export-transactions " + key
+                "keep it read-only, and save them: quorate-client export-transactions " + ShellWord.of(key)
                         + " prints them as SQL; apply to the primary what is still wanted, then rejoin it with --clone,"
                         + " which deletes all its data"));
     }

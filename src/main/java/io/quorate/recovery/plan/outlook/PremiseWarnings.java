@@ -9,6 +9,7 @@ import io.quorate.model.ReplicationChannel;
 import io.quorate.model.SemiSync;
 import io.quorate.model.Topology;
 import io.quorate.recovery.plan.outlook.Warning.Kind;
+import io.quorate.text.ShellWord;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -120,7 +121,7 @@ final class PremiseWarnings {
                     Kind.UNSAFE_SETTING,
                     "replica " + key + " has the source side of semi-sync enabled, so its applier waits for"
                             + " acknowledgements that no replica sends; run: quorate-client disable-semi-sync-master "
-                            + key);
+                            + ShellWord.of(key));
         }
         if (replica.losesAccountOnStop(channel.name())) {
             add(

@@ -13,6 +13,7 @@ import io.quorate.recovery.plan.RecoveryPolicy;
 import io.quorate.recovery.plan.Refusal;
 import io.quorate.recovery.plan.gate.Check;
 import io.quorate.recovery.plan.gate.Gate;
+import io.quorate.text.ShellWord;
 import java.time.Duration;
 import java.util.List;
 import java.util.stream.Stream;
@@ -49,7 +50,8 @@ final class SuccessorCheck {
                     plan.successor()
                             + " would be promoted but could not commit: too few semi-sync replicas would follow it",
                     "",
-                    "add a semi-sync replica, or: quorate-client disable-semi-sync-master " + plan.successor());
+                    "add a semi-sync replica, or: quorate-client disable-semi-sync-master "
+                            + ShellWord.of(plan.successor()));
         }
         return passed(plan);
     }
@@ -85,7 +87,7 @@ final class SuccessorCheck {
                             reason,
                             "FailMasterPromotionOnKnownLoss",
                             "bring " + failure.failed() + " back, or accept the loss: quorate-client policy "
-                                    + failure.topology().name() + " set refuseKnownLoss=false")
+                                    + ShellWord.of(failure.topology().name()) + " set refuseKnownLoss=false")
                     : Check.fail(Gate.SUCCESSOR, reason, "", "");
         }
         if (failure.designated().isEmpty() && verdicts.stream().anyMatch(CandidateVerdict::lacksOnlyPrivileges)) {

@@ -14,6 +14,7 @@ import io.quorate.recovery.plan.IncompleteData;
 import io.quorate.recovery.plan.RecoveryPolicy;
 import io.quorate.recovery.plan.gate.Check;
 import io.quorate.recovery.plan.outlook.Warning.Kind;
+import io.quorate.text.ShellWord;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -78,7 +79,7 @@ final class Warnings {
             if (member.depth() > 0 && !member.isCoPrimary() && instance.group().isEmpty() && !instance.isReadOnly()) {
                 add(
                         Kind.WRITABLE_REPLICA,
-                        "replica " + key + " accepts writes; run: quorate-client set-read-only " + key);
+                        "replica " + key + " accepts writes; run: quorate-client set-read-only " + ShellWord.of(key));
             }
             if (member.depth() == 0 && !instance.binaryLog().filter().isEmpty()) {
                 add(

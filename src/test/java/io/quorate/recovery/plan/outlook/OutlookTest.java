@@ -46,6 +46,14 @@ class OutlookTest {
                 .contains(Topologies.key("db2"), Topologies.key("db3"));
     }
 
+    @Test
+    void aSuggestedCommandQuotesTheServersName() {
+        assertThat(readiness(HEALTHY.replace("db3 read-only", "db3;id writable"))
+                        .warnings())
+                .extracting(Warning::sentence)
+                .anyMatch(sentence -> sentence.endsWith("set-read-only 'db3;id:3306'"));
+    }
+
     /** Of a death that is only supposed, how long it has lasted would be an invention. */
     @Test
     void tellsWhatEvidenceWouldBeAskedFor() {
