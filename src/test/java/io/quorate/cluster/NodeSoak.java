@@ -7,6 +7,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.locks.LockSupport;
 import java.util.function.Consumer;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
@@ -16,6 +17,8 @@ import java.util.stream.IntStream;
  * {@link NodeSoakRound} plays and checks it.
  */
 public final class NodeSoak {
+
+    private static final Duration THREAD_DUMP = Duration.ofSeconds(2);
 
     private NodeSoak() {}
 
@@ -95,7 +98,7 @@ public final class NodeSoak {
         }
     }
 
-    /** Saves whole logs and each node's status, and says where. */
+    /** Saves whole logs, thread dumps and each node's status, and says where. */
     private static String saveEvidence(NodeSoakCluster cluster, long seed, int number) {
         Path folder = Path.of(System.getProperty("quorate.home", "."), "target", "node-soak", seed + "-" + number);
         List<String> routes = List.of(
@@ -105,6 +108,14 @@ public final class NodeSoak {
                 "clusters/" + cluster.servers().replicas().get(0).key() + "/why");
         try {
             Files.createDirectories(folder);
+            for (ClusterNode node : cluster.group().nodes()) {
+                if (node.isRunning()) {
+                    // The JVM appends a thread dump to its output.
+                    Commands.succeeds(
+                            "kill", "-QUIT", Long.toString(node.process().pid()));
+                }
+            }
+            LockSupport.parkNanos(THREAD_DUMP.toNanos());
             for (ClusterNode node : cluster.group().nodes()) {
                 Files.writeString(folder.resolve("node" + node.number() + ".log"), node.said());
                 Files.writeString(
