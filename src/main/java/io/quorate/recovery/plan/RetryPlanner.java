@@ -18,6 +18,7 @@ import io.quorate.operations.plan.Strand;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.stream.Collectors;
 
 /**
@@ -131,7 +132,7 @@ public record RetryPlanner(RecoveryRecord recovery, RecoveryPolicy policy, Optio
                         oracle -> oracle.without(oracle.sourceUuids().stream()
                                 .filter(uuid -> uuid.toString().equalsIgnoreCase(server.serverUuid()))
                                 .collect(Collectors.toSet())),
-                        mariaDb -> mariaDb))
+                        mariaDb -> mariaDb.withoutServers(Set.of(server.serverId()))))
                 .filter(extra -> !extra.isEmpty());
     }
 

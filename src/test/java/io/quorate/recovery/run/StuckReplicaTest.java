@@ -8,6 +8,7 @@ import akka.actor.testkit.typed.javadsl.ActorTestKit;
 import io.quorate.hooks.HookPoint;
 import io.quorate.model.Blockage;
 import io.quorate.model.ClusterFilter;
+import io.quorate.model.Member;
 import io.quorate.model.ProbeFailure;
 import io.quorate.model.RecoveryKind;
 import io.quorate.model.RecoveryRecord;
@@ -15,6 +16,7 @@ import io.quorate.model.SemiSyncSettings;
 import io.quorate.model.ServerStatus;
 import io.quorate.model.ServerStatus.State;
 import io.quorate.model.Topologies;
+import io.quorate.model.Topology;
 import io.quorate.mysql.ReplicationThreads;
 import io.quorate.mysql.ServerGateway;
 import io.quorate.mysql.SourceChange;
@@ -22,6 +24,7 @@ import io.quorate.mysql.sql.ServerException;
 import io.quorate.operations.run.FakeServer;
 import io.quorate.recovery.plan.LastResort;
 import io.quorate.recovery.plan.RecoveryPolicy;
+import io.quorate.recovery.plan.RetryPlanner;
 import io.quorate.statemachine.FleetChange;
 import io.quorate.statemachine.NoteChange;
 import java.time.Duration;
@@ -165,6 +168,38 @@ class StuckReplicaTest {
 
         assertThat(server("db3").source()).contains(key("db2"));
         assertThat(server("db3").isIoRunning()).isFalse();
+    }
+
+    /** In the drawing, db1 has the server ID 1 and db3 has 3. */
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', textBlock = """
+            0-1-905,7-3-1 | true
+            0-1-905,0-3-906 | true
+            0-1-906,7-3-1 | false
+            """)
+    void aPendingMariaDbReplicaFollowsDespiteItsOwnErrantTransactions(String executed, boolean follows) {
+        leavePending();
+        RecoveryRecord recovery = incident.log
+                .state()
+                .recoveries()
+                .recovery(status("db3").recoveryUid())
+                .orElseThrow();
+        Topology now = Topologies.parse("""
+                * mariadb
+                db1 primary refused gtid=0-1-906
+                + db2 gtid=0-1-905
+                + db3 io-error gtid=%s
+                """.formatted(executed));
+        RetryPlanner planner = new RetryPlanner(
+                recovery, incident.surroundings().policies().of("db1:3306").recovery(), Optional.empty());
+
+        RetryPlanner.Decision decision = planner.decide(
+                now.member(key("db3")).flatMap(Member::instance).orElseThrow(),
+                Optional.empty(),
+                now.member(key("db2")).flatMap(Member::instance),
+                true);
+
+        assertThat(decision).isInstanceOf(follows ? RetryPlanner.Run.class : RetryPlanner.GiveUp.class);
     }
 
     @Test
