@@ -38,6 +38,7 @@ final class Scene implements AutoCloseable {
     /** Names the replication account of the round, for {@code ReplicationCredentialsQuery}. */
     static final String CREDENTIALS = "story.replication";
 
+    private static final int AMBIGUOUS_UPTIME_SECONDS = 4;
     private static final Duration POLL = Duration.ofMillis(100);
     private static final GtidSet NOTHING = GtidSet.parse("");
 
@@ -267,6 +268,17 @@ final class Scene implements AutoCloseable {
     void probeAll() {
         Stream.concat(Stream.of(primary), replicas().stream())
                 .forEach(server -> await("the leader can probe " + server, () -> watchers.probe(server.key())));
+    }
+
+    /** Uptime has whole seconds, so the nodes take a change in a server's first seconds for a setting that its restart lost. */
+    void awaitStartIsPast(SandboxServer server) {
+        await("the uptime of " + server + " is unambiguous", () -> uptimeSeconds(server) > AMBIGUOUS_UPTIME_SECONDS);
+        probeAll();
+    }
+
+    private static long uptimeSeconds(SandboxServer server) {
+        return Long.parseLong(
+                server.queryColumn("SHOW GLOBAL STATUS LIKE 'Uptime'", "Value").orElseThrow());
     }
 
     void awaitAllWell() {

@@ -358,6 +358,7 @@ final class SoakRound {
         repair.revive();
         long fenced = System.nanoTime();
         if (plan.acknowledgements() > 0) {
+            scene.awaitStartIsPast(primary);
             Lossless.await(primary, false);
         }
         repair.restoreTopology();
