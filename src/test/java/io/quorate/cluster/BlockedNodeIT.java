@@ -140,12 +140,12 @@ class BlockedNodeIT {
 
     /**
      * The kernel cannot finish an exit on a frozen file system: until the thaw the process is a zombie, or waits to close its
-     * files. In both states it has no command line.
+     * files. In both states it has no memory. Reading its command line instead could block until the thaw.
      */
     private static boolean hasExited(ClusterNode node) {
         try {
-            return Files.readString(Path.of("/proc/" + node.process().pid() + "/cmdline"))
-                    .isEmpty();
+            return !Files.readString(Path.of("/proc/" + node.process().pid() + "/status"))
+                    .contains("VmSize:");
         } catch (IOException gone) {
             return true;
         }
