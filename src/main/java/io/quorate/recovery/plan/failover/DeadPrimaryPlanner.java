@@ -109,6 +109,26 @@ public final class DeadPrimaryPlanner {
                 .toList();
     }
 
+    /**
+     * Whether what a {@link #promotable} replica has received can reach the new primary. It cannot if the replica's SQL
+     * thread has failed with relay logs left to apply, or if the designated successor cannot copy from the replica.
+     */
+    public boolean canSupplySuccessor(PrimaryFailure failure, ReplicaPosition replica) {
+        Map<InstanceKey, ReplicaPosition> positions = latestPositions(failure);
+        positions.put(replica.key(), replica);
+        List<Candidate> all = CandidateSet.of(failure, positions).all();
+        Optional<Candidate> otherSuccessor = all.stream()
+                .filter(c -> failure.designated().equals(Optional.of(c.key()))
+                        && !c.key().equals(replica.key()))
+                .findFirst();
+        return all.stream()
+                .filter(c -> c.key().equals(replica.key()))
+                .filter(c -> c.isApplied() || !c.channel().sqlError().isPresent())
+                .anyMatch(c -> otherSuccessor
+                        .map(successor -> CatchUp.canDonate(c, successor, policy))
+                        .orElse(true));
+    }
+
     private boolean waitsForAll() {
         return policy.constraints().relayLogs() == RelayLogs.REFUSE;
     }

@@ -45,9 +45,14 @@ public final class InterruptedTakeover {
     /** The primary's replicas when the takeover began. */
     private final List<InstanceKey> siblings;
 
-    /** The replicas that were running then, and that the takeover may have stopped for a move. */
+    /**
+     * The replicas that were running then, and that the takeover may have stopped for a move. An older release also
+     * lists replicas that an operator had stopped.
+     */
     private final List<InstanceKey> pausedReplicas;
 
+    private final boolean isFromOlderRelease;
+    private final boolean wasPrimaryReadOnly;
     private final Instant startedAt;
     private final Topology fresh;
     private final TakeoverPolicy policy;
@@ -58,6 +63,8 @@ public final class InterruptedTakeover {
         this.target = recoveryIntent.successor().orElseThrow();
         this.siblings = interrupted.failure().replicas();
         this.pausedReplicas = recoveryIntent.cutOff();
+        this.isFromOlderRelease = TakeoverEvidence.isFromOlderRelease(interrupted.failure());
+        this.wasPrimaryReadOnly = TakeoverEvidence.wasPrimaryReadOnly(interrupted.failure());
         this.startedAt = interrupted.startedAt();
         this.fresh = fresh;
         this.policy = policy;
@@ -297,9 +304,18 @@ public final class InterruptedTakeover {
                 "Place " + primary + " below " + target, new ServerSteps(primary, FailurePolicy.REPORT_ONLY, steps)));
     }
 
-    /** Makes the old primary writable again. Must run before any other step of a rollback. */
+    /** Whether the old primary was already read-only when the takeover began; false if that was not recorded. */
+    public boolean wasPrimaryReadOnly() {
+        return wasPrimaryReadOnly;
+    }
+
+    /** Makes the old primary writable again, if it was before. Must run before any other step of a rollback. */
     public Plan restoreWrites() {
-        return single("Make " + primary + " writable again", new Step.SetReadOnly(primary, false, false, STEP_TIMEOUT));
+        return wasPrimaryReadOnly
+                ? Plan.EMPTY
+                : single(
+                        "Make " + primary + " writable again",
+                        new Step.SetReadOnly(primary, false, false, STEP_TIMEOUT));
     }
 
     /** Restarts the target's replication, and moves back the replicas that the takeover moved below the target. */
@@ -356,6 +372,10 @@ public final class InterruptedTakeover {
         }
         if (stoppedChannel(key).isEmpty()) {
             return Optional.empty();
+        }
+        if (isFromOlderRelease) {
+            return Optional.of(key + " stays stopped: an older Quorate version began the takeover, and did not record"
+                    + " whether it was running; run start-replica on it if it should replicate");
         }
         // On MariaDB, starting could delete the only copy of a dead primary's last commits.
         return new StartReplica(key, false)

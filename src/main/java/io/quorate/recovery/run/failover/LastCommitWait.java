@@ -95,8 +95,8 @@ final class LastCommitWait {
     }
 
     /**
-     * Polls the replicas in parallel, and returns the first that has received all the primary's commits. Empty after
-     * the time limit, or as soon as no replica is still receiving.
+     * Polls the replicas in parallel, and returns the first that has received all the primary's commits and can pass
+     * them on to the new primary. Empty after the time limit, or as soon as no replica is still receiving.
      */
     private Optional<InstanceKey> awaitFirstReceiver(PrimaryFailure failure) {
         List<InstanceKey> replicas = planner.promotable(failure);
@@ -131,8 +131,9 @@ final class LastCommitWait {
             } catch (ServerException unreachable) {
                 return false;
             }
-            if (failure.isReceivedBy(new ReplicaPosition(replica, status.channels(), status.executed()))) {
-                return true;
+            ReplicaPosition position = new ReplicaPosition(replica, status.channels(), status.executed());
+            if (failure.isReceivedBy(position)) {
+                return planner.canSupplySuccessor(failure, position);
             }
             if (status.channels().stream().allMatch(channel -> channel.ioThread() == ThreadState.STOPPED)) {
                 return false;

@@ -213,8 +213,10 @@ public final class ResumedTakeover implements Procedure {
         context.record(rest.target() + " is read-only: " + rest.primary() + " stays the primary");
         PlanReport restored = WriteRestore.retry(context.tasks(), () -> context.run(rest.restoreWrites()));
         PlanReport report = restored.then(runAndReport(rest.rollBack())).then(restartPausedReplicas(rest));
-        String state =
-                report.failures().isEmpty() ? rest.primary() + " is writable again" : "the rollback is incomplete";
+        String primaryState = rest.wasPrimaryReadOnly()
+                ? WriteRestore.describeReadOnly(rest.primary())
+                : rest.primary() + " is writable again";
+        String state = report.failures().isEmpty() ? primaryState : "the rollback is incomplete";
         return new Finished(
                 failed("the takeover was interrupted before " + rest.target() + " became writable; " + state),
                 report.interruption());

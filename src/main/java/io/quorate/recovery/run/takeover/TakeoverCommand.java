@@ -60,12 +60,12 @@ public sealed interface TakeoverCommand {
             implements TakeoverCommand {}
 
     /** The entry for the recovery history and the hooks. As in orchestrator, its analysis is always {@code DeadMaster}. */
-    default FailureSummary summary(InstanceKey primary, Topology current, String description) {
+    default FailureSummary summary(InstanceKey primary, Topology current, String description, List<String> evidence) {
         return new FailureSummary(
                 primary,
                 "DeadMaster",
                 description,
-                List.of(),
+                evidence,
                 current.name(),
                 clusterAlias(),
                 clusterDomain(),

@@ -13,6 +13,7 @@ import io.quorate.operations.plan.Preview;
 import io.quorate.operations.plan.RefusalCode;
 import io.quorate.operations.run.OperationServices;
 import io.quorate.recovery.plan.RecoveryPolicy;
+import io.quorate.recovery.plan.takeover.TakeoverEvidence;
 import io.quorate.recovery.plan.takeover.TakeoverPlan;
 import io.quorate.recovery.plan.takeover.TakeoverPolicy;
 import io.quorate.recovery.run.RecoveryOutcome;
@@ -90,7 +91,11 @@ public final class TakeoverService {
         String description = plan.target() + " takes over from " + plan.primary() + " as planned";
         RecoveryRequest request = RecoveryRequest.forced(
                 runner.newUid(),
-                command.summary(plan.primary(), fresh, description),
+                command.summary(
+                        plan.primary(),
+                        fresh,
+                        description,
+                        TakeoverEvidence.of(plan.pair().oldPrimary())),
                 RecoveryKind.TAKEOVER,
                 fresh,
                 Optional.of(plan.target()),

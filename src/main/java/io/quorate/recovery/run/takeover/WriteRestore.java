@@ -2,6 +2,7 @@ package io.quorate.recovery.run.takeover;
 
 import io.quorate.concurrent.Deadline;
 import io.quorate.concurrent.Tasks;
+import io.quorate.model.InstanceKey;
 import io.quorate.model.ReplicationChannel;
 import io.quorate.mysql.ReplicationStatus;
 import io.quorate.mysql.ServerGateway;
@@ -104,10 +105,16 @@ final class WriteRestore {
             return reason + "; and " + plan.primary() + " COULD NOT BE MADE WRITABLE AGAIN: "
                     + restored.failures().get(0).stateLeft() + ": run set-writeable on it";
         }
-        String message =
-                plan.primary() + " is writable again after " + outage.elapsed().toMillis() + " ms";
+        String message = plan.pair().oldPrimary().isReadOnly()
+                ? describeReadOnly(plan.primary())
+                : plan.primary() + " is writable again after "
+                        + outage.elapsed().toMillis() + " ms";
         context.record(message);
         return reason + "; " + message;
+    }
+
+    static String describeReadOnly(InstanceKey primary) {
+        return primary + " was read-only before the takeover, and is not made writable";
     }
 
     /**

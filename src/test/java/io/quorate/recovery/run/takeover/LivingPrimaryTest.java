@@ -48,6 +48,24 @@ class LivingPrimaryTest {
                 .anyMatch(step -> step.startsWith("db2:3306 has received all that db1:3306 committed, "));
     }
 
+    /** The named successor cannot replicate from a newer version. */
+    @Test
+    void theWaitIgnoresAReplicaFromWhichTheNamedSuccessorCannotCopy() {
+        TakeoverFixture mixed = new TakeoverFixture(BLOCKING, """
+                db1 primary gtid=1-905 version=8.0.31
+                + db2 gtid=1-905 version=8.0.31
+                + db3 gtid=1-905 version=8.4.0
+                """);
+        mixed.servers.server("db1").before("setReadOnly", () -> {
+            mixed.servers.server("db1").commit(LAST);
+            mixed.servers.server("db2").receiveAfter(10);
+            mixed.servers.server("db3").receiveAfter(1);
+        });
+        RecoveryRecord.Result result = result(mixed.force("force-master-takeover", Optional.of("db2"), false));
+        assertThat(result.successor()).contains(key("db2"));
+        assertThat(mixed.servers.server("db2").executed().contains(LAST)).isTrue();
+    }
+
     /** A new connection to a busy server is slow; the one that set it read-only is still open. */
     @Test
     void aPrimaryThatWasSetReadOnlyNeedNotAnswerAPing() {

@@ -1,0 +1,30 @@
+package io.quorate.recovery.plan.takeover;
+
+import io.quorate.model.FailureSummary;
+import io.quorate.model.Instance;
+import java.util.List;
+
+/**
+ * Records the primary's state as the evidence of a takeover. The next leader reads it from the Raft log, so the
+ * sentences are part of the stored format.
+ */
+public final class TakeoverEvidence {
+
+    private static final String WRITABLE = "the primary was writable before the takeover";
+    private static final String READ_ONLY = "the primary was read-only before the takeover";
+
+    private TakeoverEvidence() {}
+
+    public static List<String> of(Instance primary) {
+        return List.of(primary.isReadOnly() ? READ_ONLY : WRITABLE);
+    }
+
+    static boolean wasPrimaryReadOnly(FailureSummary takeover) {
+        return takeover.evidence().contains(READ_ONLY);
+    }
+
+    /** Whether the takeover was begun by an older release, which records neither sentence. */
+    static boolean isFromOlderRelease(FailureSummary takeover) {
+        return !takeover.evidence().contains(WRITABLE) && !wasPrimaryReadOnly(takeover);
+    }
+}

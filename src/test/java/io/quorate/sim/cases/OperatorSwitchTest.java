@@ -1,0 +1,100 @@
+package io.quorate.sim.cases;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.quorate.model.RecoveryRecord;
+import io.quorate.sim.Simulation;
+import io.quorate.sim.server.Fate;
+import io.quorate.sim.server.Flavor;
+import io.quorate.sim.server.SimClient;
+import io.quorate.sim.server.SimServer;
+import io.quorate.sim.server.Statement;
+import io.quorate.sim.server.Statement.Kind;
+import io.quorate.sim.server.Write;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Predicate;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** An operator replaces a running primary by a takeover or a forced failover. */
+class OperatorSwitchTest {
+
+    @ParameterizedTest
+    @ValueSource(ints = {1, 2})
+    void aResumedRollbackKeepsAReadOnlyPrimaryReadOnly(int leaderChanges) {
+        Simulation.run(sim -> {
+            SimCluster cluster = withReadOnlyPrimary(sim);
+            sim.faults().beforeStatement(on("replica2", Kind.CHANGE_SOURCE), sim.faults()::transferLeadership);
+            if (leaderChanges == 2) {
+                sim.faults().beforeStatement(on("replica1", Kind.START_REPLICATION), sim.faults()::transferLeadership);
+            }
+
+            var unused = sim.takeOver("primary", Optional.of("replica1"));
+            RecoveryRecord resumed = sim.awaitRecovery();
+
+            assertThat(sim.recoveries()).hasSize(1 + leaderChanges);
+            assertStaysReadOnly(cluster, resumed);
+        });
+    }
+
+    @Test
+    void aRollbackDoesNotReportAReadOnlyPrimaryAsWritable() {
+        Simulation.run(sim -> {
+            SimCluster cluster = withReadOnlyPrimary(sim);
+            sim.faults().onStatement(on("replica1", Kind.MAKE_WRITABLE), Fate.FAIL);
+
+            var unused = sim.takeOver("primary", Optional.of("replica1"));
+
+            assertStaysReadOnly(cluster, sim.awaitRecovery());
+        });
+    }
+
+    @ParameterizedTest
+    @EnumSource
+    void aForcedFailoverWaitsForAHealthyReplicaAlthoughABrokenOneHasReceivedEverything(Flavor flavor) {
+        Simulation.run(sim -> {
+            SimCluster cluster = new SimCluster(sim, flavor, "broken", "healthy");
+            sim.start();
+            cluster.stopLoad();
+            SimServer primary = sim.server("primary");
+            SimServer broken = sim.server("broken");
+            SimClient client = sim.network().addClient("application");
+            broken.setReadOnly(false);
+            cluster.await("the conflicting row", client.write(broken, -1)::isAcknowledged);
+            broken.setReadOnly(true);
+            sim.faults().delayReceiver("healthy", Duration.ofSeconds(2));
+            Write last = client.write(primary, -1);
+            cluster.await("the SQL error", () -> last.isAcknowledged() && broken.isApplierBroken());
+
+            var unused = sim.forceFailover("primary", Optional.empty());
+            RecoveryRecord recovery = cluster.awaitRecovery();
+
+            assertThat(recovery.successor()).contains(sim.key("healthy"));
+            assertThat(sim.server("healthy").has(last)).isTrue();
+        });
+    }
+
+    private static SimCluster withReadOnlyPrimary(Simulation sim) {
+        SimCluster cluster = new SimCluster(sim, "replica1", "replica2");
+        sim.start();
+        cluster.stopLoad();
+        sim.server("primary").setReadOnly(true);
+        return cluster;
+    }
+
+    private static void assertStaysReadOnly(SimCluster cluster, RecoveryRecord takeover) {
+        assertThat(cluster.writable()).isEmpty();
+        cluster.assertReplicasUntouched();
+        List<String> errors = takeover.result().orElseThrow().errors();
+        assertThat(errors).isNotEmpty().noneMatch(error -> error.contains("is writable again"));
+    }
+
+    private static Predicate<Statement> on(String host, Kind kind) {
+        return statement ->
+                statement.kind() == kind && statement.server().name().equals(host);
+    }
+}
