@@ -30,6 +30,12 @@ public interface ServerGateway extends AutoCloseable {
      */
     int SHORT_CONNECT_TIMEOUT_SECONDS = 14;
 
+    /** The value to which {@link #tryConnecting} lowers {@code replica_net_timeout}. */
+    int TRIAL_CONNECT_TIMEOUT_SECONDS = 5;
+
+    /** The value to which a forced reconnect lowers {@code replica_net_timeout}. */
+    int RECONNECT_TIMEOUT_SECONDS = 1;
+
     /** The address that this gateway connects to. */
     InstanceKey key();
 

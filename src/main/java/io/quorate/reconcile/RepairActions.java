@@ -116,10 +116,13 @@ final class RepairActions {
             // Connect before checking the tag and the lease. Connecting can take seconds, in which the lease can end or
             // another step can remove the tag.
             gateway.readStatus();
+            long current = gateway.netTimeout();
             Optional<Long> original = ServerFacts.tag(services.log().state(), replica, LoweredTimeout.TAG)
                     .flatMap(LoweredTimeout::parse);
             if (original.isPresent() && lease.objection().isEmpty()) {
-                gateway.restoreNetTimeout(ServerGateway.SHORT_CONNECT_TIMEOUT_SECONDS, original.get());
+                if (LoweredTimeouts.isLoweredValue(current)) {
+                    gateway.restoreNetTimeout(current, original.get());
+                }
                 new LoweredTimeouts(services.log(), services.tasks()).netTimeoutRestored(replica);
             }
         } catch (ServerException e) {

@@ -31,7 +31,7 @@ final class ReplicaReconnect {
     private static final Logger LOG = LoggerFactory.getLogger(ReplicaReconnect.class);
 
     /** How long a source may take to answer a replica that reconnects. */
-    private static final Duration CONNECT_LIMIT = Duration.ofSeconds(1);
+    private static final Duration CONNECT_LIMIT = Duration.ofSeconds(ServerGateway.RECONNECT_TIMEOUT_SECONDS);
 
     private static final Duration COMMIT_LIMIT = Duration.ofSeconds(5);
 

@@ -54,6 +54,7 @@ import java.util.function.Function;
 import java.util.random.RandomGenerator;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** How the repairs of one server are scheduled, and how they exclude each other and a failover's fence. */
@@ -104,7 +105,7 @@ class ReconcilerTest {
         settings = new Reconciler.Settings(Reconcilers.A_DAY, true);
         start(RETURNED_WRITABLE);
         new PastRecoveries(log).recovered("db1", "db2");
-        log.propose(new MetadataChange.PutTag(DB1, LoweredTimeout.TAG, "47"));
+        leaveTimeoutLowered(DB1);
         int changes = log.proposed().size();
 
         observe("db1");
@@ -197,7 +198,7 @@ class ReconcilerTest {
         operations = request -> rejoin;
         List<String> callsDuringRejoin = new ArrayList<>();
         tasks.whileWaiting = () -> {
-            log.propose(new MetadataChange.PutTag(DB1, LoweredTimeout.TAG, "47"));
+            leaveTimeoutLowered(DB1);
             drawing = RETURNED_WRITABLE;
             observe("db1");
             tickFor(5);
@@ -238,6 +239,18 @@ class ReconcilerTest {
         tickFor(2);
 
         assertThat(calls("db2")).contains("restoreNetTimeout 47");
+        assertThat(log.state().notes().tags()).isEmpty();
+    }
+
+    @ParameterizedTest
+    @CsvSource({"1, true", "5, true", "14, true", "20, false"})
+    void onlyAValueThatQuorateSetsIsReplacedByTheStoredTimeout(long current, boolean isRestored) {
+        lowerTimeout();
+        servers.server("db2").setNetTimeout(current);
+
+        tickFor(4);
+
+        assertThat(calls("db2").contains("restoreNetTimeout 47")).isEqualTo(isRestored);
         assertThat(log.state().notes().tags()).isEmpty();
     }
 
@@ -305,7 +318,7 @@ class ReconcilerTest {
         log.propose(new FleetChange.Forget(List.of(DB2), NOW));
         reconciler.tick();
         log.propose(new FleetChange.Discover(new TreeSet<>(List.of(DB2))));
-        log.propose(new MetadataChange.PutTag(DB2, LoweredTimeout.TAG, "47"));
+        leaveTimeoutLowered(DB2);
 
         tickFor(5);
         assertThat(calls("db2")).isEmpty();
@@ -367,8 +380,13 @@ class ReconcilerTest {
 
     private void lowerTimeout() {
         start(HEALTHY);
-        log.propose(new MetadataChange.PutTag(DB2, LoweredTimeout.TAG, "47"));
+        leaveTimeoutLowered(DB2);
         observe("db2");
+    }
+
+    private void leaveTimeoutLowered(InstanceKey server) {
+        servers.server(server.host()).setNetTimeout(14);
+        log.propose(new MetadataChange.PutTag(server, LoweredTimeout.TAG, "47"));
     }
 
     private void lock(InstanceKey server) {

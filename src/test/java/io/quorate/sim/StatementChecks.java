@@ -34,6 +34,9 @@ final class StatementChecks implements SimRaft.Listener {
     /** The step that lowers {@code replica_net_timeout} waits for the I/O thread, and then restores the variable. */
     private static final long START_WITH_LOW_TIMEOUT = Duration.ofMillis(250).toNanos() + STEP;
 
+    /** A takeover's trial login restores {@code replica_net_timeout} when it ends. */
+    private static final long TRIAL_LOGIN = Duration.ofSeconds(5).toNanos() + STEP;
+
     private record Link(String node, InstanceKey server) {}
 
     private final Simulation simulation;
@@ -145,7 +148,10 @@ final class StatementChecks implements SimRaft.Listener {
             case SET_NET_TIMEOUT ->
                 isReconnect
                         || (netTimeoutSetAt.containsKey(link)
-                                && statement.sentAtNanos() - netTimeoutSetAt.get(link) < START_WITH_LOW_TIMEOUT);
+                                && statement.sentAtNanos() - netTimeoutSetAt.get(link)
+                                        < (statement.server().isNetTimeoutLowered()
+                                                ? TRIAL_LOGIN
+                                                : START_WITH_LOW_TIMEOUT));
             default -> false;
         };
     }

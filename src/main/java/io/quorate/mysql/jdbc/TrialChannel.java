@@ -40,7 +40,6 @@ record TrialChannel(ServerGateway server, Calls calls, ReplicationCommands comma
     /** MySQL 8.0 reports the source's 1236 as 13114. */
     private static final Set<Integer> LOG_NOT_FOUND = Set.of(1236, 13114);
 
-    private static final long CONNECT_SECONDS = 5;
     private static final Duration TIMEOUT = Duration.ofSeconds(15);
 
     Optional<String> connect(InstanceKey source, ReplicationCredentials credentials, Map<ChannelOption, String> options)
@@ -59,7 +58,7 @@ record TrialChannel(ServerGateway server, Calls calls, ReplicationCommands comma
     }
 
     private Optional<String> start(Session session) throws SQLException {
-        netTimeout.lower(session, CONNECT_SECONDS);
+        netTimeout.lower(session, ServerGateway.TRIAL_CONNECT_TIMEOUT_SECONDS);
         try {
             commands.run(session, dialect -> dialect.start(NAME, ReplicationThreads.IO));
             Deadline deadline = Deadline.in(TIMEOUT);

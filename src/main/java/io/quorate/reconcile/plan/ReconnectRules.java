@@ -49,8 +49,9 @@ final class ReconnectRules {
                 .flatMap(LoweredTimeout::parse)
                 .filter(seconds ->
                         !facts.now().isBefore(facts.tagSince(LoweredTimeout.TAG).plus(RESTORE_AFTER)))
-                .filter(seconds ->
-                        facts.probe().isPresent() && !facts.activity().isMoving(facts.key()))
+                .filter(seconds -> facts.probe().isPresent()
+                        && !facts.activity().isMoving(facts.key())
+                        && !facts.activity().isReconnecting(facts.key()))
                 .flatMap(seconds -> changeableCluster(facts))
                 .filter(cluster -> !ServerFacts.isRecoveryRunning(facts.state(), cluster))
                 .map(cluster -> new ServerRepair.RestoreNetTimeout(facts.key()));

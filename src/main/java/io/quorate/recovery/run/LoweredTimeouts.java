@@ -4,6 +4,8 @@ import io.quorate.concurrent.Tasks;
 import io.quorate.log.ReplicatedLog;
 import io.quorate.model.InstanceKey;
 import io.quorate.model.LoweredTimeout;
+import io.quorate.mysql.ServerGateway;
+import io.quorate.mysql.sql.ServerException;
 import io.quorate.operations.executor.StepStateStore;
 import io.quorate.statemachine.MetadataChange;
 import java.time.Duration;
@@ -16,6 +18,32 @@ import java.util.concurrent.CompletionStage;
 public record LoweredTimeouts(ReplicatedLog log, Tasks tasks) implements StepStateStore {
 
     private static final Duration COMMIT_LIMIT = Duration.ofSeconds(2);
+
+    /** Whether Quorate lowers {@code replica_net_timeout} to this value. */
+    public static boolean isLoweredValue(long seconds) {
+        return seconds == ServerGateway.RECONNECT_TIMEOUT_SECONDS
+                || seconds == ServerGateway.TRIAL_CONNECT_TIMEOUT_SECONDS
+                || seconds == ServerGateway.SHORT_CONNECT_TIMEOUT_SECONDS;
+    }
+
+    /** A call that lowers {@code replica_net_timeout}, and restores it unless the call fails. */
+    public interface LoweringCall<T> {
+        T run() throws ServerException;
+    }
+
+    /**
+     * Stores the server's timeout for the duration of the call. The call is also made if the tag could not be committed
+     * in time, because its result matters more than the timeout. After a failed call the tag stays for the reconciler.
+     */
+    public <T> T during(ServerGateway server, LoweringCall<T> call) throws ServerException {
+        long original = server.netTimeout();
+        boolean isKept = !isLoweredValue(original) && keepNetTimeout(server.key(), original);
+        T result = call.run();
+        if (isKept) {
+            netTimeoutRestored(server.key());
+        }
+        return result;
+    }
 
     @Override
     public boolean keepNetTimeout(InstanceKey replica, long seconds) {

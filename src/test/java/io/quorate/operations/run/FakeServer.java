@@ -69,6 +69,7 @@ public final class FakeServer {
     private Optional<ReplicationChannel> template;
     private List<BusyClient> busy = List.of();
     private Optional<Cloning> cloning = Optional.empty();
+    private volatile long netTimeout = 47;
 
     FakeServer(Instance instance, boolean isUp) {
         this.key = instance.key();
@@ -93,6 +94,14 @@ public final class FakeServer {
 
     public synchronized void comeUp() {
         isUp = true;
+    }
+
+    public void setNetTimeout(long seconds) {
+        netTimeout = seconds;
+    }
+
+    long netTimeout() {
+        return netTimeout;
     }
 
     /** The next calls of this name fail. */

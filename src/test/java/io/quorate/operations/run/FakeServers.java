@@ -189,7 +189,7 @@ public final class FakeServers implements ServerGateways {
 
         @Override
         public long netTimeout() {
-            return 47;
+            return server.netTimeout();
         }
 
         @Override

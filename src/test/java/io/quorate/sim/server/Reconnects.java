@@ -54,9 +54,15 @@ final class Reconnects {
         return isConnected;
     }
 
+    /** Runs the trial login of a takeover. */
+    <T> T trial(Connection.Body<T> login) throws ServerException {
+        lower(ServerGateway.TRIAL_CONNECT_TIMEOUT_SECONDS);
+        return thenRestore(login);
+    }
+
     /** Uses no {@code finally}, because a node that crashes sends nothing more. */
-    private boolean thenRestore(Connection.Body<Boolean> steps) throws ServerException {
-        boolean result;
+    private <T> T thenRestore(Connection.Body<T> steps) throws ServerException {
+        T result;
         try {
             result = steps.run();
         } catch (ServerException e) {

@@ -31,7 +31,7 @@ public final class SimGateway implements ServerGateway {
     /** Added to the timeout of a call that waits inside the server. */
     private static final Duration GRACE = Duration.ofSeconds(5);
 
-    private static final Duration TRIAL_CONNECT_TIMEOUT = Duration.ofSeconds(5);
+    private static final Duration TRIAL_CONNECT_TIMEOUT = Duration.ofSeconds(TRIAL_CONNECT_TIMEOUT_SECONDS);
 
     private final Connection connection;
     private final Reconnects reconnects;
@@ -146,27 +146,32 @@ public final class SimGateway implements ServerGateway {
         connection.run(() -> reconnects.undo(new Reconnects.Lowered(original, lowered)));
     }
 
-    /** The temporary channel is not modelled, only its outcome. */
+    /** The temporary channel is not modelled, only the lowered timeout and the outcome. */
     @Override
     public Optional<String> tryConnecting(
             InstanceKey source, ReplicationCredentials credentials, Map<ChannelOption, String> options)
             throws ServerException {
         SimNetwork network = connection.gateways.network;
         SimServer target = network.find(source).orElse(null);
-        return connection.call(connection.callTimeout, () -> {
-            if (target == null) {
-                return connection.query(server -> Optional.of("error 2005: Unknown server host " + source.host()));
-            }
-            boolean answers = connection.await(
-                    TRIAL_CONNECT_TIMEOUT,
-                    server -> target.hasPower() && !target.isHung() && !network.isCut(server.name(), target.name()));
-            if (!answers || !target.isUp()) {
-                return Optional.of("error 2003: Can't connect to server on " + source);
-            }
-            return target.isOffline()
-                    ? Optional.of("error 3032: The server is currently in offline mode")
-                    : Optional.empty();
-        });
+        return connection.call(
+                connection.callTimeout,
+                () -> reconnects.trial(() -> {
+                    if (target == null) {
+                        return connection.query(
+                                server -> Optional.of("error 2005: Unknown server host " + source.host()));
+                    }
+                    boolean answers = connection.await(
+                            TRIAL_CONNECT_TIMEOUT,
+                            server -> target.hasPower()
+                                    && !target.isHung()
+                                    && !network.isCut(server.name(), target.name()));
+                    if (!answers || !target.isUp()) {
+                        return Optional.of("error 2003: Can't connect to server on " + source);
+                    }
+                    return target.isOffline()
+                            ? Optional.of("error 3032: The server is currently in offline mode")
+                            : Optional.<String>empty();
+                }));
     }
 
     @Override

@@ -451,6 +451,10 @@ public final class SimServer {
         return netTimeout;
     }
 
+    public boolean isNetTimeoutLowered() {
+        return netTimeout != configuredNetTimeout;
+    }
+
     /** What a probe on a new connection would return, if the server answered. */
     public Instance instance() {
         network.agenda.advance();

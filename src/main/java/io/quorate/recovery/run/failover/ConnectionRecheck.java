@@ -10,6 +10,7 @@ import io.quorate.mysql.ServerGateway;
 import io.quorate.mysql.sql.ServerException;
 import io.quorate.recovery.plan.Measurement;
 import io.quorate.recovery.run.IntentWriter;
+import io.quorate.recovery.run.LoweredTimeouts;
 import io.quorate.recovery.run.RecoveryContext;
 import io.quorate.recovery.run.RecoveryRequest;
 import java.time.Duration;
@@ -32,7 +33,7 @@ final class ConnectionRecheck {
      */
     private static final Duration PING_INTERVAL = Duration.ofMillis(100);
 
-    private static final Duration CONNECT_LIMIT = Duration.ofSeconds(1);
+    private static final Duration CONNECT_LIMIT = Duration.ofSeconds(ServerGateway.RECONNECT_TIMEOUT_SECONDS);
 
     /** Linux's ECONNREFUSED and ECONNRESET, which a dead process causes and a network outage does not. */
     private static final Pattern REFUSED_OR_RESET = Pattern.compile("[( ](111|104)[ )]");
@@ -106,14 +107,21 @@ final class ConnectionRecheck {
             }
             context.record(
                     "the connection error of " + replica.key() + " may predate the failure; forcing a reconnect");
-            Optional<Boolean> isConnected = call(
-                    replica,
-                    server -> server.reconnectReplication(replica.channel().name(), CONNECT_LIMIT));
+            Optional<Boolean> isConnected = call(replica, server -> reconnect(server, replica));
             if (isConnected.isPresent()) {
                 return isConnected.get() ? Optional.of(replica.key()) : Optional.empty();
             }
         }
         return Optional.empty();
+    }
+
+    /** Returns false without a reconnect if the lease has ended meanwhile. The failover then stops at its next step. */
+    private boolean reconnect(ServerGateway server, Replica replica) throws ServerException {
+        return new LoweredTimeouts(context.services().log(), context.tasks())
+                .during(
+                        server,
+                        () -> context.lease().objection().isEmpty()
+                                && server.reconnectReplication(replica.channel().name(), CONNECT_LIMIT));
     }
 
     private interface Check {

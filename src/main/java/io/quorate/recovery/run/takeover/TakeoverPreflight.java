@@ -95,7 +95,7 @@ final class TakeoverPreflight {
                 && result instanceof TakeoverPlan plan
                 && TrialConnection.isUseful(plan)
                 && services.log().leadership().isLeader()) {
-            Optional<Refusal> refusal = TrialConnection.refusal(plan.pair(), connections);
+            Optional<Refusal> refusal = TrialConnection.refusal(plan.pair(), connections, services);
             if (refusal.isPresent()) {
                 return refused(refusal.get(), fresh);
             }

@@ -1,8 +1,10 @@
 package io.quorate.recovery.run.takeover;
 
 import io.quorate.model.InstanceKey;
+import io.quorate.mysql.ChannelOption;
 import io.quorate.mysql.ChannelSettings;
 import io.quorate.mysql.ReplicationCredentials;
+import io.quorate.mysql.ServerGateway;
 import io.quorate.mysql.sql.ServerException;
 import io.quorate.operations.executor.ServerConnections;
 import io.quorate.operations.plan.PlanningResult;
@@ -10,6 +12,9 @@ import io.quorate.operations.plan.RefusalCode;
 import io.quorate.operations.plan.ReplicationCompatibility;
 import io.quorate.recovery.plan.takeover.TakeoverPair;
 import io.quorate.recovery.plan.takeover.TakeoverPlan;
+import io.quorate.recovery.run.LoweredTimeouts;
+import io.quorate.recovery.run.RecoveryServices;
+import java.util.Map;
 import java.util.Optional;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -35,7 +40,8 @@ final class TrialConnection {
      * Returns a refusal if the primary cannot connect to the target. Empty if it can, and also if no trial is possible
      * because the credentials are unknown or the server allows no further channel.
      */
-    static Optional<PlanningResult.Refusal> refusal(TakeoverPair pair, ServerConnections servers) {
+    static Optional<PlanningResult.Refusal> refusal(
+            TakeoverPair pair, ServerConnections servers, RecoveryServices services) {
         if (!pair.oldPrimary().channels().isEmpty()
                 || !pair.target().instance().orElseThrow().replicationCredentialsAvailable()) {
             return Optional.empty();
@@ -49,16 +55,19 @@ final class TrialConnection {
             if (credentials.isEmpty()) {
                 return Optional.empty();
             }
-            return servers.to(primary)
-                    .tryConnecting(
-                            target,
-                            credentials.get(),
-                            settings.readOptions(pair.targetChannel().name()))
-                    .map(
-                            why -> new PlanningResult.Refusal(
-                                    RefusalCode.WRONG_STATE,
-                                    primary + " cannot connect to " + target + " as a replica: " + why,
-                                    "check the replication account's password, host and grants, the TLS files and the firewall"));
+            Map<ChannelOption, String> options =
+                    settings.readOptions(pair.targetChannel().name());
+            ServerGateway server = servers.to(primary);
+            Optional<String> failure = new LoweredTimeouts(services.log(), services.tasks())
+                    .during(
+                            server,
+                            () -> services.log().leadership().isLeader()
+                                    ? server.tryConnecting(target, credentials.get(), options)
+                                    : Optional.empty());
+            return failure.map(why -> new PlanningResult.Refusal(
+                    RefusalCode.WRONG_STATE,
+                    primary + " cannot connect to " + target + " as a replica: " + why,
+                    "check the replication account's password, host and grants, the TLS files and the firewall"));
         } catch (ServerException e) {
             LOG.warn("No trial connection from {} to {} was possible: {}", primary, target, e.getMessage());
             return Optional.empty();

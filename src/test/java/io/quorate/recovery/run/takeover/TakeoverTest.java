@@ -104,7 +104,7 @@ class TakeoverTest {
         assertThat(handover.log.state().notes().downtimes()).isEmpty();
         assertThat(handover.log.state().keyValues().pairs()).containsEntry("mysql/master/orders", "db2:3306");
         assertThat(handover.log.kinds())
-                .startsWith("RegisterRecovery", "RecordIntent")
+                .startsWith("PutTag", "DeleteTag", "RegisterRecovery", "RecordIntent")
                 .endsWith("MarkHooksPending", "ResolveRecovery", "CompleteHooks");
     }
 
