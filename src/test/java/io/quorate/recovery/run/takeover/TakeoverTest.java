@@ -59,7 +59,13 @@ class TakeoverTest {
         BLOCKING.shutdownNow();
     }
 
-    private final TakeoverFixture handover = new TakeoverFixture(BLOCKING, DRAWING);
+    private final TakeoverFixture handover = fixture(DRAWING);
+
+    private static TakeoverFixture fixture(String drawing) {
+        TakeoverFixture fixture = new TakeoverFixture(BLOCKING, drawing);
+        fixture.tasks = new ShortSleepTasks(fixture.tasks);
+        return fixture;
+    }
 
     @Test
     void thePrimaryAndTheTargetSwapRolesAndTheOtherReplicasFollow() {
@@ -408,7 +414,7 @@ class TakeoverTest {
     }
 
     private static TakeoverFixture pair(String primary, String target) {
-        return new TakeoverFixture(BLOCKING, "db1 primary gtid=1-9 " + primary + "\n+ db2 gtid=1-9 " + target + "\n");
+        return fixture("db1 primary gtid=1-9 " + primary + "\n+ db2 gtid=1-9 " + target + "\n");
     }
 
     @Test
@@ -474,7 +480,7 @@ class TakeoverTest {
     @ParameterizedTest
     @ValueSource(strings = {DRAWING, "db1 primary gtid=1-905\n+ db2 gtid=1-900\n"})
     void theNextLeaderFindsATargetWhoseReplicationWasReset(String drawing) {
-        TakeoverFixture two = new TakeoverFixture(BLOCKING, drawing);
+        TakeoverFixture two = fixture(drawing);
         two.servers.server("db2").before("reset", two.log::loseLeadership);
         two.to("db2");
         assertThat(two.sourceOf("db2")).isEmpty();
@@ -508,6 +514,7 @@ class TakeoverTest {
     /** If a lease only lapses for a moment, there is no new leader to attach the old primary. */
     @Test
     void aNodeWhoseLeaseReturnsFinishesTheTakeover() {
+        handover.tasks = new ThreadTasks(BLOCKING, InstantSource.system());
         handover.servers.server("db2").before("stop", () -> {
             handover.log.loseLeadership();
             CompletableFuture.delayedExecutor(700, TimeUnit.MILLISECONDS).execute(() -> handover.log.lead(7));

@@ -1,0 +1,48 @@
+package io.quorate.recovery.run.takeover;
+
+import io.quorate.concurrent.Tasks;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.concurrent.CompletionStage;
+import java.util.random.RandomGenerator;
+
+/** Shortens the seconds that an interrupted takeover sleeps for its lease to return. Time limits keep their length. */
+record ShortSleepTasks(Tasks real) implements Tasks {
+
+    private static final Duration MAX_SLEEP = Duration.ofMillis(300);
+
+    @Override
+    public void sleep(Duration length) {
+        real.sleep(length.compareTo(MAX_SLEEP) < 0 ? length : MAX_SLEEP);
+    }
+
+    @Override
+    public Instant instant() {
+        return real.instant();
+    }
+
+    @Override
+    public long nanoTime() {
+        return real.nanoTime();
+    }
+
+    @Override
+    public RandomGenerator random() {
+        return real.random();
+    }
+
+    @Override
+    public void execute(Runnable task) {
+        real.execute(task);
+    }
+
+    @Override
+    public void schedule(Duration delay, Runnable task) {
+        real.schedule(delay, task);
+    }
+
+    @Override
+    public boolean waitFor(CompletionStage<?> stage, Duration limit) {
+        return real.waitFor(stage, limit);
+    }
+}
