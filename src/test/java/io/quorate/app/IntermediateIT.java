@@ -191,6 +191,7 @@ class IntermediateIT {
     }
 
     @Test
+    @Tag("long") // Twin: sim.cases.CancelledRecoveryTest
     void aPrimaryFailureCancelsARunningIntermediateRecovery() {
         try (FailoverFixture fixture = FailoverFixture.start(
                 ServerDistribution.MYSQL_8_0,

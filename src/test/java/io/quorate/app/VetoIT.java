@@ -21,7 +21,7 @@ class VetoIT {
         return FailoverFixture.start(distribution, builder -> builder.replicas(2), settings);
     }
 
-    @EachVersion
+    @OneVersion
     void aFailingPreFailoverHookVetoesTheFailover(ServerDistribution distribution) throws IOException {
         Path hookOutput = folder.resolve("told");
         try (FailoverFixture fixture = start(
@@ -46,7 +46,7 @@ class VetoIT {
         }
     }
 
-    @EachVersion
+    @OneVersion
     void aPreFailoverHookThatTimesOutVetoesTheFailover(ServerDistribution distribution) {
         try (FailoverFixture fixture =
                 start(distribution, Map.of("PreFailoverProcesses", List.of("sleep 600"), "HookTimeoutSeconds", 1))) {
@@ -61,7 +61,7 @@ class VetoIT {
         }
     }
 
-    @EachVersion
+    @OneVersion
     void hooksRunInOrderAndReceiveTheFailedServerAndItsSuccessor(ServerDistribution distribution) throws IOException {
         Path hookOutput = folder.resolve("told");
         try (FailoverFixture fixture = start(

@@ -15,6 +15,7 @@ import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Three nodes that store their Raft logs in MySQL. Each has its own database and its own link to the server. */
@@ -65,7 +66,9 @@ class MysqlGroupIT {
         NETWORK.close();
     }
 
+    /** Combines what the next two tests check in CI: a restart after a kill, and the loss of the leader under load. */
     @Test
+    @Tag("long")
     void aKilledLeaderIsReplacedAndRestartsFromItsDatabase() {
         try (CheckedWorkload checkedWorkload = CheckedWorkload.begin(GROUP, "mysql-leader-killed")) {
             ClusterNode old = GROUP.leader();
@@ -103,6 +106,7 @@ class MysqlGroupIT {
             link.restore();
             old.start();
             GROUP.awaitHealthy();
+            checkedWorkload.awaitProgress();
             checkedWorkload.verify();
         }
     }

@@ -39,8 +39,9 @@ class SlowLinkIT {
                         .start();
                 CheckedWorkload checkedWorkload = CheckedWorkload.begin(group, "slow-link")) {
             long term = group.term();
-            LockSupport.parkNanos(OBSERVATION_PERIOD.toNanos());
+            long observeUntilNanos = System.nanoTime() + OBSERVATION_PERIOD.toNanos();
             checkedWorkload.awaitProgress();
+            LockSupport.parkNanos(observeUntilNanos - System.nanoTime());
             // If the delay made the leader look dead, there would be an election every second.
             assertThat(group.term()).as("term, after " + term).isBetween(term, term + 3);
             checkedWorkload.verify();

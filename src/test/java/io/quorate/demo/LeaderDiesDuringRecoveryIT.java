@@ -20,6 +20,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.StreamSupport;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -37,12 +38,13 @@ class LeaderDiesDuringRecoveryIT {
     private Path folder;
 
     @Test
-    void theNextLeaderFinishesARecoveryInterruptedAfterStoppingIoThreads() throws IOException, InterruptedException {
-        theNextLeaderFinishesAnInterruptedRecovery("stop the I/O thread");
+    void theNextLeaderFinishesARecoveryInterruptedDuringThePromotion() throws IOException, InterruptedException {
+        theNextLeaderFinishesAnInterruptedRecovery("reset replication");
     }
 
     @ParameterizedTest(name = "after a step that says \"{0}\"")
-    @ValueSource(strings = {"started on", "reset replication", "replicate from"})
+    @ValueSource(strings = {"started on", "stop the I/O thread", "replicate from"})
+    @Tag("long") // Twin: sim.cases.LeaderDiesDuringRecoveryTest
     void theNextLeaderFinishesAnInterruptedRecovery(String step) throws IOException, InterruptedException {
         ServerDistribution distribution = ServerDistribution.preferred().get(0);
         try (SandboxTopology servers = TestServers.sandbox(distribution)

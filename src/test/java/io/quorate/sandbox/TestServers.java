@@ -57,6 +57,13 @@ public final class TestServers {
                 .toList();
     }
 
+    /** The first of {@link #failoverVersions}, or all of them if the property {@code quorate.fullMatrix} is set. */
+    public static List<ServerDistribution> decisionVersions() {
+        return Boolean.getBoolean("quorate.fullMatrix")
+                ? failoverVersions()
+                : failoverVersions().subList(0, 1);
+    }
+
     /** Whether this version rejects statements such as {@code STOP SLAVE}, as MySQL does from 8.4 on. */
     public static boolean refusesLegacyKeywords(ServerDistribution distribution) {
         return distribution == ServerDistribution.MYSQL_8_4 || distribution == ServerDistribution.MYSQL_9;

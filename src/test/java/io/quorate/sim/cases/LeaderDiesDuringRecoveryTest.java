@@ -1,0 +1,67 @@
+package io.quorate.sim.cases;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.quorate.model.RecoveryRecord;
+import io.quorate.sim.Simulation;
+import java.time.Duration;
+import java.util.List;
+import java.util.concurrent.atomic.AtomicBoolean;
+import org.junit.jupiter.api.Test;
+
+/** The recovering leader crashes and stays down. The next leader must finish the recovery. */
+class LeaderDiesDuringRecoveryTest {
+
+    private static final String[] REPLICAS = {"replica1", "replica2", "replica3"};
+    private static final Duration DOWNTIME = Duration.ofHours(1);
+
+    /** Crashes the leader one step later each time, until the recovery ends before the crash. */
+    @Test
+    void theNextLeaderFinishesAnInterruptedRecovery() {
+        AtomicBoolean hasCrashed = new AtomicBoolean(true);
+        int steps = 0;
+        while (hasCrashed.getAndSet(false)) {
+            int step = ++steps;
+            Simulation.run(step, sim -> {
+                SimCluster cluster = new SimCluster(sim, REPLICAS);
+                sim.start();
+                cluster.stopLoad();
+                sim.faults().atStep(step, () -> {
+                    hasCrashed.set(true);
+                    sim.faults().crashLeader(DOWNTIME);
+                });
+
+                sim.faults().kill("primary");
+
+                assertFinished(sim, cluster, step);
+            });
+        }
+        assertThat(steps).isGreaterThan(20);
+    }
+
+    private static void assertFinished(Simulation sim, SimCluster cluster, int step) {
+        cluster.await(
+                "a successful recovery after a crash at step " + step,
+                () -> successful(sim).stream().anyMatch(recovery -> !recovery.owesHooks()));
+
+        cluster.assertFollowedBy(successful(sim).get(0), REPLICAS);
+        assertThat(successful(sim))
+                .as("successes after a crash at step %d", step)
+                .hasSize(1);
+        assertThat(sim.recoveries())
+                .filteredOn(recovery -> !isSuccessful(recovery))
+                .allSatisfy(interrupted -> assertThat(
+                                interrupted.acknowledgement().orElseThrow().comment())
+                        .contains("did not finish the recovery"));
+    }
+
+    private static List<RecoveryRecord> successful(Simulation sim) {
+        return sim.recoveries().stream()
+                .filter(LeaderDiesDuringRecoveryTest::isSuccessful)
+                .toList();
+    }
+
+    private static boolean isSuccessful(RecoveryRecord recovery) {
+        return recovery.result().filter(RecoveryRecord.Result::isSuccessful).isPresent();
+    }
+}
