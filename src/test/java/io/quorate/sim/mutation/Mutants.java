@@ -21,7 +21,7 @@ final class Mutants {
                     "A failover does not wait for the commit of its intent",
                     Invariant.INTENT,
                     15,
-                    new Patch(FAILOVER, "abortIfInterrupted(tasks.await(intent.committed()));", "")),
+                    new Patch(FAILOVER, "Aborted.ifInterrupted(tasks.await(intent.committed()));", "")),
             new Mutant(
                     "An old primary that returns is not fenced",
                     Invariant.FENCE,
@@ -44,7 +44,7 @@ final class Mutants {
                     "An aborted failover does not restart the replicas",
                     Invariant.CONVERGENCE,
                     388,
-                    new Patch(FAILOVER, "if (aborted.undo().restartsReplicas()) {", "if (false) {")),
+                    new Patch("recovery/run/failover/FailoverUndo", "if (aborted.undo().restartsReplicas()) {", "if (false) {")),
             new Mutant(
                     "A takeover does not set the primary read-only",
                     Invariant.SINGLE_WRITER,

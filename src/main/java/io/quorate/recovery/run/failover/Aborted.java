@@ -55,6 +55,12 @@ final class Aborted extends Exception {
         return new Aborted(Undo.NOTHING, List.of("interrupted: " + reason), Optional.of(reason));
     }
 
+    static void ifInterrupted(Optional<String> reason) throws Aborted {
+        if (reason.isPresent()) {
+            throw interrupted(reason.get());
+        }
+    }
+
     /** The errors that a refusal adds to the recovery's result. */
     static List<String> reasonsFor(Refusal refusal) {
         List<String> reasons = new ArrayList<>(refusal.reasons());

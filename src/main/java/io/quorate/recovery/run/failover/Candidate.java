@@ -1,0 +1,27 @@
+package io.quorate.recovery.run.failover;
+
+import io.quorate.model.InstanceKey;
+import io.quorate.operations.executor.PlanReport;
+import io.quorate.recovery.plan.RecoveryPlan;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+
+    /** The replica that is being promoted. */
+    final class Candidate {
+        RecoveryPlan plan;
+
+        /** See {@link WithdrawnTransactions}. */
+        Optional<String> loss = Optional.empty();
+
+        /** Every step of this attempt so far. */
+        PlanReport steps = new PlanReport(List.of(), Map.of());
+
+        Candidate(RecoveryPlan plan) {
+            this.plan = plan;
+        }
+
+        InstanceKey key() {
+            return plan.successor();
+        }
+    }

@@ -1,0 +1,94 @@
+package io.quorate.recovery.run.failover;
+
+import io.quorate.analysis.ForcedReconnect;
+import io.quorate.model.Blockage;
+import io.quorate.model.Instance;
+import io.quorate.model.InstanceKey;
+import io.quorate.model.Member;
+import io.quorate.model.RecoveryKind;
+import io.quorate.model.RecoveryRecord.RecoveryIntent;
+import io.quorate.recovery.plan.Freeze;
+import io.quorate.recovery.plan.Measurement;
+import io.quorate.recovery.plan.failover.PrimaryFailure;
+import io.quorate.recovery.run.Progress;
+import io.quorate.recovery.run.RecoveryContext;
+import io.quorate.recovery.run.RecoveryRequest;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+
+/** What a {@link PrimaryFailover} has learned and changed so far. Only the failover's thread changes it. */
+final class FailoverState {
+
+    private final RecoveryContext context;
+
+    final Progress progress = new Progress();
+    final CatchUpUndo catchUpUndo;
+
+    /** The planner's input: the diagnosed topology, and what the failover has learned since. */
+    PrimaryFailure failure;
+
+    /** The steps that stop the replicas' I/O threads, and those that restart them. */
+    Freeze freeze = Freeze.NONE;
+
+    /** What each replica has received, and which replicas are unreachable or ruled out. */
+    Measurement measurement = Measurement.of(Map.of());
+
+    /** The replicas that cannot apply or stop at the moment, for example during a backup. */
+    final Map<InstanceKey, Blockage> blocked = new TreeMap<>();
+
+    /** Whether an interrupted recovery may have promoted a candidate that this one gives up. No undo reverts that. */
+    boolean hasGivenUpPromotion;
+
+    FailoverState(RecoveryContext context) {
+        this.context = context;
+        this.catchUpUndo = new CatchUpUndo(context.request().topology());
+        this.failure = diagnosedFailure(context);
+    }
+
+    private static PrimaryFailure diagnosedFailure(RecoveryContext context) {
+        RecoveryRequest request = context.request();
+        PrimaryFailure failure = new PrimaryFailure(
+                        request.topology(), request.failure().key(), request.designated())
+                .withStoppedByRecovery(stoppedByQuorate(context));
+        return request.kind().equals(Optional.of(RecoveryKind.CO_PRIMARY))
+                ? failure.ofCoPrimary(
+                        context.policy(),
+                        context.services().log().state().recoveries().recoveries())
+                : failure;
+    }
+
+    /** The replicas that an interrupted recovery or an unfinished reconnect has stopped, as opposed to an operator. */
+    private static List<InstanceKey> stoppedByQuorate(RecoveryContext context) {
+        RecoveryRequest request = context.request();
+        List<InstanceKey> stopped =
+                new ArrayList<>(request.inherited().map(RecoveryIntent::cutOff).orElse(List.of()));
+        var tags = context.services().log().state().notes().tags();
+        for (Member replica : request.topology().replicasOf(request.failure().key())) {
+            Map<String, String> own = tags.get(replica.key());
+            boolean isApplying = replica.instance()
+                    .flatMap(Instance::channel)
+                    .filter(channel -> channel.sqlThread().isRunning())
+                    .isPresent();
+            if (isApplying && own != null && own.containsKey(ForcedReconnect.TAG)) {
+                stopped.add(replica.key());
+            }
+        }
+        return stopped;
+    }
+
+    /** Adopts the positions and blockages that were read while a catch-up was stalled. */
+    void continueFrom(Measurement latest) {
+        measurement = latest;
+        blocked.clear();
+        latest.positions().forEach((key, position) -> position.blockage().ifPresent(cause -> blocked.put(key, cause)));
+    }
+
+    /** Adds the reason to the recovery's errors and to its timeline. */
+    void recordError(String reason) {
+        progress.error(reason);
+        context.record(reason);
+    }
+}

@@ -1,0 +1,77 @@
+package io.quorate.recovery.run.failover;
+
+import io.quorate.operations.executor.PlanReport;
+import io.quorate.recovery.run.Procedure;
+import io.quorate.recovery.run.RecoveryContext;
+import io.quorate.recovery.run.RecoveryRequest;
+import io.quorate.recovery.run.failover.Aborted.Undo;
+import java.util.Optional;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Handles every early exit of a {@link PrimaryFailover}. */
+final class FailoverUndo {
+
+    private static final Logger LOG = LoggerFactory.getLogger(PrimaryFailover.class);
+
+    private final RecoveryContext context;
+    private final RecoveryRequest request;
+    private final FailoverState state;
+    private final LivePrimary livePrimary;
+    private final PhaseTimer phases;
+
+    FailoverUndo(RecoveryContext context, FailoverState state, LivePrimary livePrimary, PhaseTimer phases) {
+        this.context = context;
+        this.request = context.request();
+        this.state = state;
+        this.livePrimary = livePrimary;
+        this.phases = phases;
+    }
+
+    /**
+     * Ends a failover that has no new primary: records why, and undoes what the abort names as safe to undo. If this node
+     * may no longer change servers, the failover counts as interrupted, so that the next leader resumes it.
+     */
+    Procedure.Finished run(Aborted aborted) {
+        aborted.reasons().forEach(state::recordError);
+        Optional<String> interruption = aborted.interruption();
+        if (aborted.undo().restartsReplicas()) {
+            PlanReport report = context.run(state.catchUpUndo.plan().then(state.freeze.undo()));
+            interruption = report.interruption();
+            // During INSPECT, the replicas were stopped by the interrupted recovery that is being resumed. They are
+            // restarted here, but that recovery's other changes are not undone.
+            boolean isAsBefore = report.failures().isEmpty()
+                    && state.catchUpUndo.isComplete()
+                    && !state.hasGivenUpPromotion
+                    && !request.primaryMayBeRunning()
+                    && phases.current() != FailoverPhase.INSPECT;
+            if (isAsBefore) {
+                // Report no changed servers, so that this recovery blocks the next recovery only briefly.
+                state.progress.clearParticipants();
+            }
+        }
+        if (aborted.undo().restoresWrites() && interruption.isEmpty()) {
+            interruption = livePrimary.restoreWrites(state.failure);
+        }
+        return new Procedure.Finished(state.progress.failed(), interruption);
+    }
+
+    /**
+     * Before the promotion, an unexpected exception is undone like a refusal. Later it leaves the recovery open, so that it is
+     * resumed from the servers' state. A resumed failover that fails there too ends, with no undo.
+     */
+    Aborted afterInternalError(RuntimeException error) {
+        String reason = "internal error: " + error;
+        if (context.mustStop()) {
+            return Aborted.interrupted(reason);
+        }
+        LOG.error("Recovery {} failed unexpectedly", request.uid(), error);
+        return switch (phases.current()) {
+            case INSPECT ->
+                new Aborted(request.inherited().isEmpty() ? Undo.READ_ONLY : Undo.FREEZE_AND_READ_ONLY, reason);
+            case FREEZE, SELECT, CATCH_UP, FENCE -> new Aborted(Undo.FREEZE_AND_READ_ONLY, reason);
+            case RESUME, PROMOTE, MAKE_WRITABLE, REPOINT ->
+                request.inherited().isEmpty() ? Aborted.interrupted(reason) : new Aborted(Undo.NOTHING, reason);
+        };
+    }
+}

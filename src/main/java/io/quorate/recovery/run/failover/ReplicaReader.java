@@ -1,0 +1,50 @@
+package io.quorate.recovery.run.failover;
+
+import io.quorate.model.Instance;
+import io.quorate.model.InstanceKey;
+import io.quorate.model.Member;
+import io.quorate.model.SemiSync;
+import io.quorate.mysql.ServerGateway;
+import io.quorate.operations.plan.Plan;
+import io.quorate.recovery.plan.Measurement;
+import io.quorate.recovery.plan.failover.DeadPrimaryPlanner;
+import io.quorate.recovery.plan.failover.PrimaryFailure;
+import io.quorate.recovery.run.RecoveryContext;
+import java.util.List;
+
+/** Reads the positions of a failed primary's replicas without stopping them. */
+final class ReplicaReader {
+
+    private final RecoveryContext context;
+    private final DeadPrimaryPlanner planner;
+
+    ReplicaReader(RecoveryContext context, DeadPrimaryPlanner planner) {
+        this.context = context;
+        this.planner = planner;
+    }
+
+    /**
+     * Reads the replicas' positions. An asynchronous replica that does not reply is given up after a few seconds. A
+     * semi-sync replica gets the whole statement timeout, because it may hold the only copy of an acknowledged commit.
+     */
+    Measurement read(PrimaryFailure failure) {
+        Plan reads = planner.probeReplicas(failure);
+        boolean usesSemiSync = semiSyncOf(failure, failure.failed()).sourceEnabled();
+        List<ServerGateway> asynchronous = reads.servers().stream()
+                .filter(replica -> !usesSemiSync || !semiSyncOf(failure, replica).replicaEnabled())
+                .sorted()
+                .map(context.connections()::to)
+                .toList();
+        try (SilenceLimit limit = SilenceLimit.on(asynchronous, context.tasks())) {
+            return Measurements.of(context.run(reads));
+        }
+    }
+
+    private static SemiSync semiSyncOf(PrimaryFailure failure, InstanceKey server) {
+        return failure.topology()
+                .member(server)
+                .flatMap(Member::instance)
+                .map(Instance::semiSync)
+                .orElse(SemiSync.NONE);
+    }
+}
