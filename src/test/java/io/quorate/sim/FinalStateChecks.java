@@ -4,6 +4,7 @@ import io.quorate.analysis.Diagnosis;
 import io.quorate.analysis.DiagnosisCode;
 import io.quorate.model.RecoveryKind;
 import io.quorate.model.RecoveryRecord;
+import io.quorate.model.ReplicationChannel;
 import io.quorate.model.ServerStatus;
 import io.quorate.readmodel.ClusterView;
 import io.quorate.recovery.plan.readiness.Readiness;
@@ -203,15 +204,18 @@ final class FinalStateChecks implements SimRaft.Listener {
     private Optional<String> strayReplica() {
         SimServer primary = primary().orElse(null);
         for (SimServer server : simulation.servers()) {
-            if (primary == null
-                    || server == primary
-                    || simulation.faults().wasImpaired(server, 0)
+            if (server == primary || simulation.faults().wasImpaired(server, 0)
                     || simulation.faults().wasStopped(server)
                     || isReported(server)) {
                 continue;
             }
-            Optional<SimServer> source = server.source().map(simulation.network()::server);
-            boolean isSourceAway = source.filter(
+            if (primary == null) {
+if (isLeftStopped(server)) {
+return Optional.of(server.name() + " stays stopped, and no recovery reports that");
+}
+continue;
+}
+Optional<SimServer> source = server.source().map(simulation.network()::server); boolean isSourceAway = source.filter(
                             above -> above != primary && (above.source().isPresent() || isFailedCandidate(above)))
                     .flatMap(simulation.faults()::ongoing)
                     .isPresent();
@@ -223,7 +227,7 @@ final class FinalStateChecks implements SimRaft.Listener {
             if (!isAttached
                     && !isSourceAway
                     && !isAheadOfSource
-                    && source.filter(this::isLostWithoutSuccessor).isEmpty()
+                    
                     && !simulation.faults().hasLostData(primary)) {
                 return Optional.of(server.name() + " does not replicate from " + primary.name()
                         + ", and no recovery reports that; its source is " + server.source());
@@ -232,19 +236,16 @@ final class FinalStateChecks implements SimRaft.Listener {
         return Optional.empty();
     }
 
+    /** Without a primary a replica cannot replicate, but it must keep trying, so that it follows a source that returns. */
+    private static boolean isLeftStopped(SimServer server) {
+        return server.instance().channel().filter(ReplicationChannel::isStoppedByOperator).isPresent();
+    }
+
     /** Such a server may have no source, although it has never been the primary. */
     private boolean isFailedCandidate(SimServer server) {
         return isReported(server)
                 && simulation.state().recoveries().involving(server.key()).stream()
                         .noneMatch(recovery -> recovery.kind().replacesPrimary());
-    }
-
-    /** A failover that promotes no server lists a lost candidate, but not the candidate's replicas. */
-    private boolean isLostWithoutSuccessor(SimServer server) {
-        return simulation.recoveries().stream()
-                .flatMap(recovery -> recovery.result().stream())
-                .anyMatch(result ->
-                        result.successor().isEmpty() && result.lostReplicas().contains(server.key()));
     }
 
     private boolean isReported(SimServer server) {
@@ -322,19 +323,13 @@ final class FinalStateChecks implements SimRaft.Listener {
             if (!primary.has(write)
                     && !isLossReported(write)
                     && !write.receivers().stream()
-                            .allMatch(host -> faults.wasImpaired(simulation.server(host), write.committedAtNanos())
-                                    || isBelowReplicaThatLostData(simulation.server(host), write))) {
+                            .allMatch(host -> faults.wasImpaired(simulation.server(host), write.committedAtNanos()))) {
                 throw new InvariantViolation(
                         Invariant.DURABILITY,
                         primary.name() + " lacks " + write.gtid().orElseThrow() + ", which " + write.receivers()
                                 + " acknowledged");
             }
         }
-    }
-
-    private boolean isBelowReplicaThatLostData(SimServer holder, Write write) {
-        return !holder.source().equals(Optional.of(write.server().key()))
-                && simulation.faults().hasSourceLostData(holder);
     }
 
     /** The primary could not be set read-only, and only replicas that the failover lists as lost acknowledged the write. */

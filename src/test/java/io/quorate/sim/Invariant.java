@@ -28,8 +28,8 @@ public enum Invariant {
     SINGLE_WRITER,
 
     /**
-     * A second writable server is set read-only within two poll intervals, once a stable leader can reach it and
-     * no failover waits for a lost reply of its candidate. No fence covers a primary that restarts writable after a
+     * A second writable server is set read-only within two poll intervals, once a stable leader can reach it.
+     * No fence covers a primary that restarts writable after a
      * takeover has demoted it, or a former candidate that a paused and deposed leader makes writable. With such a server,
      * the final roles and rows are not checked either.
      */
@@ -43,14 +43,13 @@ public enum Invariant {
 
     /**
      * A successor has each acknowledged commit that an unimpaired server holds. If the holder is a delayed or broken replica, or the
-     * primary in a forced failover, the recovery may report the loss instead. A resumed or repeated failover does not know
-     * what a replica had before it restarted without its last transactions.
+     * primary in a forced failover, the recovery may report the loss instead.
      */
     COMPLETE_SUCCESSOR,
 
     /**
      * The final primary has each commit that semi-sync acknowledged, unless a recovery reported a loss, or all replicas that
-     * had received the commit were impaired or are below a replica that lost its last transactions.
+     * had received the commit were impaired.
      */
     DURABILITY,
 
@@ -66,7 +65,8 @@ public enum Invariant {
     /**
      * After the faults end: no recovery runs, no hook is pending, no repair tag or lock is left, and each unimpaired replica
      * replicates or was reported, unless its source restarted without transactions that the replica has.
-     * There is one writable primary, or else the leader reports why not and is not "ready".
+     * There is one writable primary, or else the leader reports why not and is not "ready", and no replica is
+     * left stopped without a report.
      */
     CONVERGENCE,
 

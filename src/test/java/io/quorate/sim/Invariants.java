@@ -19,9 +19,6 @@ final class Invariants {
     /** Longer than a replica's connect retry, two brief block periods and the longest back-off of a repair together. */
     private static final Duration SETTLE_LIMIT = Duration.ofSeconds(160);
 
-    /** With the watchdog's grace. */
-    private static final Duration STATEMENT_LIMIT = Duration.ofSeconds(32);
-
     private final Simulation simulation;
     private final EventLoop loop;
     private final StatementChecks statements;
@@ -59,7 +56,7 @@ final class Invariants {
                 .filter(server -> server.isWritable() && faults.ongoing(server).isEmpty())
                 .map(SimServer::name)
                 .toList();
-        if (writable.size() < 2 || faults.hasUnfencedWriter() || awaitsLostReply(writable)) {
+        if (writable.size() < 2 || faults.hasUnfencedWriter() ) {
             singleWriterAt = loop.now();
             return;
         }
@@ -68,15 +65,6 @@ final class Invariants {
         if (loop.now() - Math.max(singleWriterAt, faults.lastChange()) > limit) {
             throw new InvariantViolation(Invariant.FENCE, writable + " stay writable");
         }
-    }
-
-    /** A failover fences the old primary only once it knows that its candidate is writable. */
-    private boolean awaitsLostReply(List<String> writable) {
-        long since = loop.now() - STATEMENT_LIMIT.toNanos();
-        return simulation.state().recoveries().running().stream()
-                .flatMap(recovery -> recovery.undertaking().flatMap(RecoveryRecord.RecoveryIntent::successor).stream())
-                .anyMatch(candidate -> writable.contains(candidate.host())
-                        && simulation.faults().hadFailedStatement(simulation.server(candidate.host()), since));
     }
 
     /** A statement without a reply holds its caller for as long as the gateway's read timeout. */

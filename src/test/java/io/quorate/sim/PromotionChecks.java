@@ -114,7 +114,7 @@ final class PromotionChecks implements SimRaft.Listener {
                         .toNanos();
         for (SimServer holder : simulation.servers()) {
             Optional<Write> held = missing.stream().filter(holder::hasReceived).findFirst();
-            if (held.isEmpty() || faults.wasImpaired(holder, since) || isBelowRestartedReplica(holder, failed)) {
+            if (held.isEmpty() || faults.wasImpaired(holder, since) ) {
                 continue;
             }
             String loss = successor.name() + " was made writable without the acknowledged commit "
@@ -125,13 +125,6 @@ final class PromotionChecks implements SimRaft.Listener {
                 loop.fail(new InvariantViolation(Invariant.COMPLETE_SUCCESSOR, loss));
             }
         }
-    }
-
-    /** Only the recovery that measured the replica before its restart knows what it had. */
-    private boolean isBelowRestartedReplica(SimServer holder, SimServer failed) {
-        return simulation.state().recoveries().involving(failed.key()).size() > 1
-                && !holder.source().equals(Optional.of(failed.key()))
-                && simulation.faults().hasSourceLostData(holder);
     }
 
     private boolean mayBeReported(SimServer holder, SimServer successor, SimServer failed, RecoveryRecord recovery) {

@@ -1,6 +1,7 @@
 package io.quorate.recovery.run.failover;
 
 import io.quorate.model.InstanceKey;
+import io.quorate.model.gtid.GtidSet;
 import io.quorate.operations.executor.PlanReport;
 import io.quorate.recovery.plan.RecoveryPlan;
 import java.util.List;
@@ -14,7 +15,10 @@ import java.util.Optional;
         /** See {@link WithdrawnTransactions}. */
         Optional<String> loss = Optional.empty();
 
-        /** Every step of this attempt so far. */
+        /** Its GTIDs after the catch-up; empty before that, and without GTIDs. */
+    Optional<GtidSet> executed = Optional.empty();
+
+    /** Every step of this attempt so far. */
         PlanReport steps = new PlanReport(List.of(), Map.of());
 
         Candidate(RecoveryPlan plan) {

@@ -40,7 +40,10 @@ final class CandidateSteps {
             fenceHalfPromoted(failed.key());
         }
         state.measurement = Measurements.withoutCandidate(state.measurement, failed, candidate.steps);
-        return false;
+if (failed.key().equals(candidate.key()) && state.measurement.failures().containsKey(failed.key())) {
+state.lostCandidates.add(failed.key());
+}
+return false;
     }
 
     private static boolean mayBeWritable(ServerStepsReport failed) {
@@ -55,7 +58,8 @@ final class CandidateSteps {
      * that a hung server cannot delay the recovery.
      */
     void fenceHalfPromoted(InstanceKey candidate) {
-        state.progress.lose(candidate, "it is unreachable");
+        state.lostCandidates.add(candidate);
+state.progress.lose(candidate, "it is unreachable");
         context.services().activity().fences().fenceCandidate(context, candidate, planner.fence(state.failure, candidate));
     }
 

@@ -6,7 +6,7 @@ enum FailoverPhase {
     RESUME,
     /** Reads the replicas and checks that the primary is still down; changes nothing. */
     INSPECT,
-    /** Chooses the candidate. Waits for a blocked replica if that replica would be a better candidate. */
+    /** Stops the replicas' I/O threads and reads what each replica has received. */
     FREEZE,
     /** Chooses the candidate, and waits for a blocked replica where that gives a better one. */
     SELECT,

@@ -17,7 +17,9 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.TreeMap;
+import java.util.TreeSet;
 
 /** What a {@link PrimaryFailover} has learned and changed so far. Only the failover's thread changes it. */
 final class FailoverState {
@@ -42,7 +44,10 @@ final class FailoverState {
     /** Whether an interrupted recovery may have promoted a candidate that this one gives up. No undo reverts that. */
     boolean hasGivenUpPromotion;
 
-    FailoverState(RecoveryContext context) {
+    /** The candidates that were given up and may have had their replication reset. */
+final Set<InstanceKey> lostCandidates = new TreeSet<>();
+
+FailoverState(RecoveryContext context) {
         this.context = context;
         this.catchUpUndo = new CatchUpUndo(context.request().topology());
         this.failure = diagnosedFailure(context);

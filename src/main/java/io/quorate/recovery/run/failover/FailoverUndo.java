@@ -1,5 +1,7 @@
 package io.quorate.recovery.run.failover;
 
+import io.quorate.model.InstanceKey;
+import io.quorate.model.Member;
 import io.quorate.operations.executor.PlanReport;
 import io.quorate.recovery.run.Procedure;
 import io.quorate.recovery.run.RecoveryContext;
@@ -34,7 +36,8 @@ final class FailoverUndo {
      */
     Procedure.Finished run(Aborted aborted) {
         aborted.reasons().forEach(state::recordError);
-        Optional<String> interruption = aborted.interruption();
+        state.lostCandidates.forEach(this::reportReplicasOf);
+Optional<String> interruption = aborted.interruption();
         if (aborted.undo().restartsReplicas()) {
             PlanReport report = context.run(state.catchUpUndo.plan().then(state.freeze.undo()));
             interruption = report.interruption();
@@ -55,6 +58,13 @@ final class FailoverUndo {
         }
         return new Procedure.Finished(state.progress.failed(), interruption);
     }
+
+    private void reportReplicasOf(InstanceKey candidate) {
+state.failure.topology().replicasOf(candidate).stream()
+.map(Member::key)
+.filter(replica -> !replica.equals(state.failure.failed()) && !state.measurement.positions().containsKey(replica))
+.forEach(replica -> state.recordError(replica + " stays below the lost candidate " + candidate + "; rejoin that server, or relocate the replica"));
+}
 
     /**
      * Before the promotion, an unexpected exception is undone like a refusal. Later it leaves the recovery open, so that it is

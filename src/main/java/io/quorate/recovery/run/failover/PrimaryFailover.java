@@ -361,7 +361,8 @@ public final class PrimaryFailover implements Procedure {
             state.measurement = state.measurement.withRuledOut(key, shortfall.get());
             return false;
         }
-        candidate.loss = withdrawn.describe(state.failure, state.measurement, position);
+        candidate.executed = status.executed();
+candidate.loss = withdrawn.describe(state.failure, state.measurement, position);
         if (candidate.loss.isPresent() && context.policy().constraints().refusesKnownLoss()) {
             throw new Aborted(
                     Undo.FREEZE_AND_READ_ONLY,
@@ -396,7 +397,15 @@ public final class PrimaryFailover implements Procedure {
                                 + " writes. Fence the old primary, then run set-writeable on " + candidate.key());
             }
         }
-        return steps.run(candidate, candidate.plan.makeWritable());
+        LateReturnWatch watch = LateReturnWatch.start(context, oldPrimary, planner.setReturnedPrimaryReadOnly(state.failure));
+PlanReport report;
+try (watch) {
+report = context.run(candidate.plan.makeWritable());
+}
+if (!report.isDone() && watch.hasIntervened()) {
+state.recordError(state.failure.failed() + " came back while " + candidate.key() + " may have been writable, so Quorate tried to set it read-only. If no replica is promoted, compare the two servers and run set-writeable on one of them");
+}
+return steps.check(candidate, report);
     }
 
     // Repoint
@@ -404,12 +413,13 @@ public final class PrimaryFailover implements Procedure {
     private Finished repoint(Candidate promoted) {
         phases.enter(FailoverPhase.REPOINT);
         promoted.loss.ifPresent(state::recordError);
-        Finished finished = new Repointing(context, planner, state.progress, state.failure, promoted.plan, state.measurement).run();
-        return promoted.loss.isEmpty()
-                ? finished
-                : new Finished(
-                        finished.result().withFailure(withdrawn.possibleHolders(state.failure, state.measurement)),
-                        finished.interruption());
+CompletionStage<List<String>> holders = new UnmeasuredServers(context, state.failure, state.measurement, promoted).startCheck();
+Finished finished = new Repointing(context, planner, state.progress, state.failure, promoted.plan, state.measurement).run();
+List<String> missing = new ArrayList<>(tasks.await(holders));
+if (promoted.loss.isPresent()) {
+missing.addAll(withdrawn.possibleHolders(state.failure, state.measurement));
+}
+return new Finished(finished.result().withFailure(missing), finished.interruption());
     }
 
     // Early exits

@@ -68,8 +68,10 @@ final class Resumption {
         Measurement seen = new ReplicaReader(context, planner).read(state.failure);
         state.measurement =
                 seen.withBlockages(Blockages.findAndRecord(seen.positions().values(), context));
-        return Optional.of(new Candidate(new CompletionPlanner(context.policy())
-                .plan(state.failure, server.get(), state.measurement, tasks.await(replicas))));
+        Candidate promoted = new Candidate(new CompletionPlanner(context.policy())
+                .plan(state.failure, server.get(), state.measurement, tasks.await(replicas)));
+promoted.executed = server.get().gtid().executed();
+return Optional.of(promoted);
     }
 
     private void dropUnreachableCandidate(InstanceKey candidate, RecoveryIntent inherited) throws Aborted {

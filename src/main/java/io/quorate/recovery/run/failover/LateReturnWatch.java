@@ -1,0 +1,82 @@
+package io.quorate.recovery.run.failover;
+
+import io.quorate.model.InstanceKey;
+import io.quorate.operations.plan.Plan;
+import io.quorate.recovery.run.FenceAttempt;
+import io.quorate.recovery.run.RecoveryContext;
+import java.time.Duration;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Sets the old primary read-only if it returns writable while the failover waits for the candidate's reply to
+ * {@code SET read_only = 0}. A lost reply is awaited for the whole statement timeout, and the candidate may be writable all
+ * that time. An ordinary reply arrives long before the first check.
+ */
+final class LateReturnWatch implements AutoCloseable {
+
+    private static final Logger LOG = LoggerFactory.getLogger(LateReturnWatch.class);
+
+    private static final Duration INTERVAL = Duration.ofSeconds(1);
+    private static final Duration PROBE_LIMIT = Duration.ofSeconds(2);
+
+    private final RecoveryContext context;
+    private final FailedPrimary oldPrimary;
+    private final InstanceKey key;
+    private final Plan setReadOnly;
+    private volatile boolean isClosed;
+    private volatile boolean hasIntervened;
+
+    private LateReturnWatch(RecoveryContext context, FailedPrimary oldPrimary, Plan setReadOnly) {
+        this.context = context;
+        this.oldPrimary = oldPrimary;
+        this.key = context.request().failure().key();
+        this.setReadOnly = setReadOnly;
+    }
+
+    static LateReturnWatch start(RecoveryContext context, FailedPrimary oldPrimary, Plan setReadOnly) {
+        LateReturnWatch watch = new LateReturnWatch(context, oldPrimary, setReadOnly);
+        context.tasks().schedule(INTERVAL, watch::check);
+        return watch;
+    }
+
+    private void check() {
+        if (isClosed) {
+            return;
+        }
+        try {
+            if (isWritable() && intervene()) {
+                context.record("the primary came back too late: " + key + " is reachable again");
+                // A failed attempt is repeated by the next check.
+                var unused = new FenceAttempt(context.services(), setReadOnly, context.lease(), context::record).run();
+            }
+        } catch (RuntimeException e) {
+            LOG.warn("Failed to check whether {} is back; retrying", key, e);
+        }
+        context.tasks().schedule(INTERVAL, this::check);
+    }
+
+    private boolean isWritable() {
+        return oldPrimary.isReachable()
+                && context.probe(key, PROBE_LIMIT)
+                        .filter(server -> !server.isReadOnly())
+                        .isPresent();
+    }
+
+    private synchronized boolean intervene() {
+        if (!isClosed) {
+ hasIntervened = true;
+ }
+        return !isClosed;
+    }
+
+    /** Whether the old primary may have been set read-only. Final once the watch is closed. */
+    boolean hasIntervened() {
+        return hasIntervened;
+    }
+
+    @Override
+    public synchronized void close() {
+        isClosed = true;
+    }
+}

@@ -1,0 +1,138 @@
+package io.quorate.recovery.run.failover;
+
+import io.quorate.model.Instance;
+import io.quorate.model.InstanceKey;
+import io.quorate.model.Member;
+import io.quorate.model.gtid.GtidSet;
+import io.quorate.model.gtid.GtidSource;
+import io.quorate.model.gtid.MariaDbGtidSet;
+import io.quorate.recovery.plan.Measurement;
+import io.quorate.recovery.plan.failover.PrimaryFailure;
+import io.quorate.recovery.run.RecoveryContext;
+import io.quorate.statemachine.ReplicatedState;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/**
+ * Looks for transactions of the old primary that the successor lacks, on the servers whose positions the planner did not
+ * have: replicas of replicas, and replicas that failed during the failover. A replica is ahead of its source if the source
+ * has restarted without its last transactions. The check reads the servers, so it also works in a resumed or repeated
+ * failover. It needs GTIDs.
+ */
+final class UnmeasuredServers {
+
+    private static final Duration PROBE_LIMIT = Duration.ofSeconds(2);
+
+    private final RecoveryContext context;
+    private final PrimaryFailure failure;
+    private final Measurement measurement;
+    private final Candidate successor;
+
+    UnmeasuredServers(RecoveryContext context, PrimaryFailure failure, Measurement measurement, Candidate successor) {
+        this.context = context;
+        this.failure = failure;
+        this.measurement = measurement;
+        this.successor = successor;
+    }
+
+    /** Probes in the background, and completes with one sentence for each server that has such transactions. */
+    CompletionStage<List<String>> startCheck() {
+        List<InstanceKey> keys = successor.executed.isPresent() ? servers() : List.of();
+        return keys.isEmpty()
+                ? CompletableFuture.completedFuture(List.of())
+                : context.tasks().fork(() -> check(keys));
+    }
+
+    private List<InstanceKey> servers() {
+        // A candidate whose replication was reset has left the topology, together with its replicas.
+        ReplicatedState state = context.services().log().state();
+        Set<InstanceKey> keys = new TreeSet<>();
+        state.clusters().byMember(failure.failed()).ifPresent(cluster -> keys.addAll(cluster.members()));
+        keys.removeIf(key -> !state.fleet().known().contains(key));
+        for (Member member : failure.topology().members()) {
+            if (isWorthProbing(member)) {
+                keys.add(member.key());
+            } else {
+                keys.remove(member.key());
+            }
+        }
+        keys.removeAll(measurement.positions().keySet());
+        keys.remove(failure.failed());
+        keys.remove(successor.key());
+        return List.copyOf(keys);
+    }
+
+    /** A replica that has failed may be hung, and a probe would delay the hooks. It is probed only if it was ahead. */
+    private boolean isWorthProbing(Member member) {
+        return member.isLastCheckValid()
+                && (!measurement.failures().containsKey(member.key())
+                        || successor.loss.isPresent()
+                        || member.instance()
+                                .flatMap(server -> missingFromSuccessor(server, List.of()))
+                                .isPresent());
+    }
+
+    private List<String> check(List<InstanceKey> keys) {
+        Map<InstanceKey, Instance> servers = context.probeAll(keys, PROBE_LIMIT);
+        List<Instance> writers = new ArrayList<>(servers.values());
+        if (oldPrimary().isEmpty()) {
+            failure.topology().members().forEach(member -> member.instance().ifPresent(writers::add));
+            context.probe(successor.key(), PROBE_LIMIT).ifPresent(writers::add);
+        }
+        List<String> found = new ArrayList<>();
+        servers.forEach((key, server) -> missingFromSuccessor(server, writers)
+                .ifPresent(missing -> found.add(successor.key() + " is promoted but lacks transactions that " + key
+                        + " holds: " + missing.toLine() + ". Save them from there before repointing or rebuilding"
+                        + " that server")));
+        found.forEach(context::record);
+        return found;
+    }
+
+    /** @param others needed only if this node has never reached the old primary; what they did not write counts as its own */
+    private Optional<GtidSet> missingFromSuccessor(Instance server, Collection<Instance> others) {
+        return successor.executed.flatMap(promoted -> Stream.concat(
+                        server.gtid().executed().stream(),
+                        server.channel().flatMap(channel -> channel.retrievedGtids()).stream())
+                .filter(promoted.getClass()::isInstance)
+                .reduce(GtidSet::union)
+                .map(received -> received.subtract(promoted))
+                .map(extra -> oldPrimary()
+                        .map(primary -> writtenBy(List.of(primary), extra))
+                        .orElseGet(() -> notWrittenBy(others, extra)))
+                .filter(missing -> !missing.isEmpty()));
+    }
+
+    private Optional<Instance> oldPrimary() {
+        return failure.topology().member(failure.failed()).flatMap(Member::instance);
+    }
+
+    private static GtidSet writtenBy(Collection<Instance> servers, GtidSet all) {
+        return all.<GtidSet>fold(
+                mySql -> mySql.onlyUuids(servers.stream()
+                        .flatMap(server -> GtidSource.parseUuid(server.serverUuid()).stream())
+                        .collect(Collectors.toSet())),
+                mariaDb -> MariaDbGtidSet.of(mariaDb.lastGtids().stream()
+                        .filter(gtid -> serverIds(servers).contains(gtid.server()))
+                        .toList()));
+    }
+
+    private static GtidSet notWrittenBy(Collection<Instance> servers, GtidSet all) {
+        return all.<GtidSet>fold(
+                mySql -> mySql.subtract(writtenBy(servers, mySql)),
+                mariaDb -> mariaDb.withoutServers(serverIds(servers)));
+    }
+
+    private static Set<Long> serverIds(Collection<Instance> servers) {
+        return servers.stream().map(Instance::serverId).collect(Collectors.toSet());
+    }
+}

@@ -1,0 +1,192 @@
+package io.quorate.sim.cases;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.quorate.hooks.HookPoint;
+import io.quorate.model.PromotionRule;
+import io.quorate.model.RecoveryRecord;
+import io.quorate.sim.Simulation;
+import io.quorate.sim.server.Fate;
+import io.quorate.sim.server.Flavor;
+import io.quorate.sim.server.Statement;
+import io.quorate.sim.server.Statement.Kind;
+import java.time.Duration;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.Predicate;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
+
+/** The best candidate has replicas of its own, and fails during the failover. */
+class LostCandidateTest {
+
+    private static final Duration SECOND = Duration.ofSeconds(1);
+
+    private static SimCluster start(Simulation sim, Flavor flavor, String... replicas) {
+        SimCluster cluster = new SimCluster(sim, flavor, replicas);
+        sim.addReplica("below", "best");
+        sim.start();
+        sim.setPromotionRule("best", PromotionRule.PREFER);
+        return cluster;
+    }
+
+    private static Predicate<Statement> on(String host, Kind kind) {
+        return statement -> statement.kind() == kind && statement.server().name().equals(host);
+    }
+
+    /** Afterwards only the server below has the last three transactions. */
+    private static void restartBestWithoutItsTail(Simulation sim) {
+        sim.faults().kill("best");
+        sim.faults().restart("best", false, 3);
+    }
+
+    private static void assertLossIsReported(Simulation sim, RecoveryRecord recovery) {
+        assertThat(sim.network().server(recovery.successor().orElseThrow()).rows())
+                .hasSizeLessThan(sim.server("below").rows().size());
+        RecoveryRecord.Result result = recovery.result().orElseThrow();
+        assertThat(result.isSuccessful()).as("success").isFalse();
+        assertThat(result.errors()).anyMatch(error -> error.contains("below:3306"));
+    }
+
+    @ParameterizedTest
+    @EnumSource(Flavor.class)
+    void aResumedFailoverIsUnsuccessfulIfASecondLevelReplicaHasMore(Flavor flavor) {
+        Simulation.run(sim -> {
+            SimCluster cluster = start(sim, flavor, "best", "other");
+            AtomicBoolean isFirst = new AtomicBoolean(true);
+            sim.hooks().set(HookPoint.FENCING, SECOND, values -> {
+                if (isFirst.getAndSet(false)) {
+                    restartBestWithoutItsTail(sim);
+                    sim.faults().after(Duration.ZERO, () -> sim.faults().crashLeader(SECOND));
+                }
+                return true;
+            });
+            cluster.killPrimaryAheadOf("other");
+
+            RecoveryRecord recovery = sim.awaitRecovery();
+            assertThat(sim.recoveries()).hasSize(2);
+            assertLossIsReported(sim, recovery);
+        });
+    }
+
+    @ParameterizedTest
+    @EnumSource(Flavor.class)
+    void aFailoverThatIsResumedAfterThePromotionIsUnsuccessfulToo(Flavor flavor) {
+        Simulation.run(sim -> {
+            SimCluster cluster = start(sim, flavor, "best", "other");
+            sim.hooks().set(HookPoint.FENCING, SECOND, values -> {
+                restartBestWithoutItsTail(sim);
+                return true;
+            });
+            sim.faults().beforeStatement(on("other", Kind.MAKE_WRITABLE), () -> sim.faults().crashLeader(SECOND));
+            cluster.killPrimaryAheadOf("other");
+
+            RecoveryRecord recovery = sim.awaitRecovery();
+            assertThat(sim.recoveries()).hasSize(2);
+            assertLossIsReported(sim, recovery);
+        });
+    }
+
+    /** The reset candidate and its replica are no longer in the failed primary's cluster. */
+    @ParameterizedTest
+    @EnumSource(Flavor.class)
+    void aResumedFailoverChecksTheCandidateThatItsPredecessorHadReset(Flavor flavor) {
+        Simulation.run(sim -> {
+            SimCluster cluster = start(sim, flavor, "best", "other");
+            sim.faults().onStatement(on("best", Kind.RESET_REPLICATION), Fate.LOSE_REPLY);
+            sim.faults().beforeStatement(on("other", Kind.MAKE_WRITABLE), () -> sim.faults().crashLeader(SECOND));
+            cluster.killPrimaryAheadOf("other");
+
+            assertLossIsReported(sim, sim.awaitRecovery());
+        });
+    }
+
+    /** The successor itself lost the transactions, and its replica leaves the failed primary's cluster with it. */
+    @ParameterizedTest
+    @EnumSource(Flavor.class)
+    void aResumedFailoverChecksTheReplicasOfThePromotedServer(Flavor flavor) {
+        Simulation.run(sim -> {
+            SimCluster cluster = start(sim, flavor, "best", "other");
+            sim.hooks().set(HookPoint.PRE_FAILOVER, SECOND, values -> {
+                if (sim.recoveries().size() == 1) {
+                    restartBestWithoutItsTail(sim);
+                }
+                return true;
+            });
+            sim.faults()
+                    .beforeStatement(on("best", Kind.MAKE_WRITABLE), () -> {
+                        sim.faults().crashLeader(SECOND);
+                        sim.faults().doubtLease(Duration.ofSeconds(8));
+                    });
+            cluster.killPrimaryAheadOf("other");
+
+            RecoveryRecord recovery = sim.awaitRecovery();
+            assertThat(sim.recoveries()).hasSize(2);
+            assertLossIsReported(sim, recovery);
+        });
+    }
+
+    @ParameterizedTest
+    @EnumSource(Flavor.class)
+    void aRepeatedFailoverIsUnsuccessfulIfASecondLevelReplicaHasMore(Flavor flavor) {
+        Simulation.run(sim -> {
+            SimCluster cluster = start(sim, flavor, "best", "other");
+            AtomicBoolean isFirst = new AtomicBoolean(true);
+            sim.hooks().set(HookPoint.FENCING, SECOND, values -> !isFirst.getAndSet(false));
+            cluster.killPrimaryAheadOf("other");
+            assertThat(sim.awaitRecovery().successor()).isEmpty();
+            restartBestWithoutItsTail(sim);
+            cluster.acknowledgeAll();
+
+            assertLossIsReported(sim, sim.awaitRecovery());
+        });
+    }
+
+    @ParameterizedTest
+    @EnumSource(Flavor.class)
+    void anErrantTransactionOnASecondLevelReplicaIsNoLoss(Flavor flavor) {
+        Simulation.run(sim -> {
+            SimCluster cluster = start(sim, flavor, "best", "other");
+            cluster.writeRowsWithout("other");
+            sim.faults().writeErrant("below");
+            sim.faults().kill("primary");
+            cluster.startReplication("other");
+
+            assertThat(cluster.successorOf(sim.awaitRecovery()).name()).isEqualTo("best");
+        });
+    }
+
+    @ParameterizedTest
+    @EnumSource(Flavor.class)
+    void anAbortedFailoverNamesTheReplicasBelowTheLostCandidate(Flavor flavor) {
+        Simulation.run(sim -> {
+            start(sim, flavor, "best");
+            sim.faults().beforeStatement(on("best", Kind.MAKE_WRITABLE), () -> sim.faults().kill("best"));
+            sim.faults().onStatement(on("best", Kind.MAKE_WRITABLE), Fate.LOSE_REPLY);
+            sim.faults().kill("primary");
+
+            RecoveryRecord recovery = sim.awaitRecovery();
+            assertThat(recovery.successor()).isEmpty();
+            assertThat(recovery.result().orElseThrow().errors()).anyMatch(error -> error.contains("below:3306"));
+        });
+    }
+
+    @ParameterizedTest
+    @EnumSource(Flavor.class)
+    void aReturningPrimaryIsSetReadOnlyWhileTheCandidatesReplyIsMissing(Flavor flavor) {
+        Simulation.run(sim -> {
+            SimCluster cluster = start(sim, flavor, "best", "other");
+            sim.faults().onStatement(on("best", Kind.MAKE_WRITABLE), Fate.LOSE_REPLY);
+            sim.faults().kill("primary");
+            cluster.await("the promotion", sim.server("best")::isWritable);
+            sim.sleep(Duration.ofSeconds(3));
+            sim.faults().restart("primary", true, 0);
+
+            sim.sleep(Duration.ofSeconds(3));
+            assertThat(sim.recoveries()).singleElement().matches(RecoveryRecord::isRunning);
+            assertThat(cluster.writable()).containsExactly("best");
+            assertThat(sim.awaitRecovery().result().orElseThrow().errors())
+                    .anyMatch(error -> error.contains("primary:3306") && error.contains("set-writeable"));
+            sim.settle();
+        });
+    }
+}
