@@ -102,6 +102,9 @@ final class FinalStateChecks implements SimRaft.Listener {
                     return Optional.of(server.name() + " keeps the tag " + tag);
                 }
             }
+            if (server.isNetTimeoutLowered() && !tagsOf(server).containsKey(StatementChecks.RECONNECT_TAG)) {
+                return Optional.of(server.name() + " keeps replica_net_timeout at " + server.netTimeoutSeconds());
+            }
             if (status(server).equals(Optional.of(ServerStatus.State.REPOINT_PENDING))
                     && primary().isPresent()
                     && !lacksAccount(server)) {
@@ -204,18 +207,20 @@ final class FinalStateChecks implements SimRaft.Listener {
     private Optional<String> strayReplica() {
         SimServer primary = primary().orElse(null);
         for (SimServer server : simulation.servers()) {
-            if (server == primary || simulation.faults().wasImpaired(server, 0)
+            if (server == primary
+                    || simulation.faults().wasImpaired(server, 0)
                     || simulation.faults().wasStopped(server)
                     || isReported(server)) {
                 continue;
             }
             if (primary == null) {
-if (isLeftStopped(server)) {
-return Optional.of(server.name() + " stays stopped, and no recovery reports that");
-}
-continue;
-}
-Optional<SimServer> source = server.source().map(simulation.network()::server); boolean isSourceAway = source.filter(
+                if (isLeftStopped(server)) {
+                    return Optional.of(server.name() + " stays stopped, and no recovery reports that");
+                }
+                continue;
+            }
+            Optional<SimServer> source = server.source().map(simulation.network()::server);
+            boolean isSourceAway = source.filter(
                             above -> above != primary && (above.source().isPresent() || isFailedCandidate(above)))
                     .flatMap(simulation.faults()::ongoing)
                     .isPresent();
@@ -227,7 +232,6 @@ Optional<SimServer> source = server.source().map(simulation.network()::server); 
             if (!isAttached
                     && !isSourceAway
                     && !isAheadOfSource
-                    
                     && !simulation.faults().hasLostData(primary)) {
                 return Optional.of(server.name() + " does not replicate from " + primary.name()
                         + ", and no recovery reports that; its source is " + server.source());
@@ -238,7 +242,10 @@ Optional<SimServer> source = server.source().map(simulation.network()::server); 
 
     /** Without a primary a replica cannot replicate, but it must keep trying, so that it follows a source that returns. */
     private static boolean isLeftStopped(SimServer server) {
-        return server.instance().channel().filter(ReplicationChannel::isStoppedByOperator).isPresent();
+        return server.instance()
+                .channel()
+                .filter(ReplicationChannel::isStoppedByOperator)
+                .isPresent();
     }
 
     /** Such a server may have no source, although it has never been the primary. */

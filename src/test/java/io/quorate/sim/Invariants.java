@@ -56,7 +56,7 @@ final class Invariants {
                 .filter(server -> server.isWritable() && faults.ongoing(server).isEmpty())
                 .map(SimServer::name)
                 .toList();
-        if (writable.size() < 2 || faults.hasUnfencedWriter() ) {
+        if (writable.size() < 2 || faults.hasUnfencedWriter()) {
             singleWriterAt = loop.now();
             return;
         }

@@ -114,7 +114,7 @@ final class PromotionChecks implements SimRaft.Listener {
                         .toNanos();
         for (SimServer holder : simulation.servers()) {
             Optional<Write> held = missing.stream().filter(holder::hasReceived).findFirst();
-            if (held.isEmpty() || faults.wasImpaired(holder, since) ) {
+            if (held.isEmpty() || faults.wasImpaired(holder, since)) {
                 continue;
             }
             String loss = successor.name() + " was made writable without the acknowledged commit "

@@ -30,7 +30,8 @@ class LostCandidateTest {
     }
 
     private static Predicate<Statement> on(String host, Kind kind) {
-        return statement -> statement.kind() == kind && statement.server().name().equals(host);
+        return statement ->
+                statement.kind() == kind && statement.server().name().equals(host);
     }
 
     /** Afterwards only the server below has the last three transactions. */
@@ -77,7 +78,9 @@ class LostCandidateTest {
                 restartBestWithoutItsTail(sim);
                 return true;
             });
-            sim.faults().beforeStatement(on("other", Kind.MAKE_WRITABLE), () -> sim.faults().crashLeader(SECOND));
+            sim.faults()
+                    .beforeStatement(
+                            on("other", Kind.MAKE_WRITABLE), () -> sim.faults().crashLeader(SECOND));
             cluster.killPrimaryAheadOf("other");
 
             RecoveryRecord recovery = sim.awaitRecovery();
@@ -93,7 +96,9 @@ class LostCandidateTest {
         Simulation.run(sim -> {
             SimCluster cluster = start(sim, flavor, "best", "other");
             sim.faults().onStatement(on("best", Kind.RESET_REPLICATION), Fate.LOSE_REPLY);
-            sim.faults().beforeStatement(on("other", Kind.MAKE_WRITABLE), () -> sim.faults().crashLeader(SECOND));
+            sim.faults()
+                    .beforeStatement(
+                            on("other", Kind.MAKE_WRITABLE), () -> sim.faults().crashLeader(SECOND));
             cluster.killPrimaryAheadOf("other");
 
             assertLossIsReported(sim, sim.awaitRecovery());
@@ -112,11 +117,10 @@ class LostCandidateTest {
                 }
                 return true;
             });
-            sim.faults()
-                    .beforeStatement(on("best", Kind.MAKE_WRITABLE), () -> {
-                        sim.faults().crashLeader(SECOND);
-                        sim.faults().doubtLease(Duration.ofSeconds(8));
-                    });
+            sim.faults().beforeStatement(on("best", Kind.MAKE_WRITABLE), () -> {
+                sim.faults().crashLeader(SECOND);
+                sim.faults().doubtLease(Duration.ofSeconds(8));
+            });
             cluster.killPrimaryAheadOf("other");
 
             RecoveryRecord recovery = sim.awaitRecovery();
@@ -160,7 +164,9 @@ class LostCandidateTest {
     void anAbortedFailoverNamesTheReplicasBelowTheLostCandidate(Flavor flavor) {
         Simulation.run(sim -> {
             start(sim, flavor, "best");
-            sim.faults().beforeStatement(on("best", Kind.MAKE_WRITABLE), () -> sim.faults().kill("best"));
+            sim.faults()
+                    .beforeStatement(
+                            on("best", Kind.MAKE_WRITABLE), () -> sim.faults().kill("best"));
             sim.faults().onStatement(on("best", Kind.MAKE_WRITABLE), Fate.LOSE_REPLY);
             sim.faults().kill("primary");
 

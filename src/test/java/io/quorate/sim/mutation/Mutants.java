@@ -44,7 +44,10 @@ final class Mutants {
                     "An aborted failover does not restart the replicas",
                     Invariant.CONVERGENCE,
                     388,
-                    new Patch("recovery/run/failover/FailoverUndo", "if (aborted.undo().restartsReplicas()) {", "if (false) {")),
+                    new Patch(
+                            "recovery/run/failover/FailoverUndo",
+                            "if (aborted.undo().restartsReplicas()) {",
+                            "if (false) {")),
             new Mutant(
                     "A takeover does not set the primary read-only",
                     Invariant.SINGLE_WRITER,

@@ -8,24 +8,24 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 
-    /** The replica that is being promoted. */
-    final class Candidate {
-        RecoveryPlan plan;
+/** The replica that is being promoted. */
+final class Candidate {
+    RecoveryPlan plan;
 
-        /** See {@link WithdrawnTransactions}. */
-        Optional<String> loss = Optional.empty();
+    /** See {@link WithdrawnTransactions}. */
+    Optional<String> loss = Optional.empty();
 
-        /** Its GTIDs after the catch-up; empty before that, and without GTIDs. */
+    /** Its GTIDs after the catch-up; empty before that, and without GTIDs. */
     Optional<GtidSet> executed = Optional.empty();
 
     /** Every step of this attempt so far. */
-        PlanReport steps = new PlanReport(List.of(), Map.of());
+    PlanReport steps = new PlanReport(List.of(), Map.of());
 
-        Candidate(RecoveryPlan plan) {
-            this.plan = plan;
-        }
-
-        InstanceKey key() {
-            return plan.successor();
-        }
+    Candidate(RecoveryPlan plan) {
+        this.plan = plan;
     }
+
+    InstanceKey key() {
+        return plan.successor();
+    }
+}

@@ -40,10 +40,10 @@ final class CandidateSteps {
             fenceHalfPromoted(failed.key());
         }
         state.measurement = Measurements.withoutCandidate(state.measurement, failed, candidate.steps);
-if (failed.key().equals(candidate.key()) && state.measurement.failures().containsKey(failed.key())) {
-state.lostCandidates.add(failed.key());
-}
-return false;
+        if (failed.key().equals(candidate.key()) && state.measurement.failures().containsKey(failed.key())) {
+            state.lostCandidates.add(failed.key());
+        }
+        return false;
     }
 
     private static boolean mayBeWritable(ServerStepsReport failed) {
@@ -59,8 +59,11 @@ return false;
      */
     void fenceHalfPromoted(InstanceKey candidate) {
         state.lostCandidates.add(candidate);
-state.progress.lose(candidate, "it is unreachable");
-        context.services().activity().fences().fenceCandidate(context, candidate, planner.fence(state.failure, candidate));
+        state.progress.lose(candidate, "it is unreachable");
+        context.services()
+                .activity()
+                .fences()
+                .fenceCandidate(context, candidate, planner.fence(state.failure, candidate));
     }
 
     void recordNotPromoted(String reason) {

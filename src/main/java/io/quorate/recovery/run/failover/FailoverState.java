@@ -45,9 +45,9 @@ final class FailoverState {
     boolean hasGivenUpPromotion;
 
     /** The candidates that were given up and may have had their replication reset. */
-final Set<InstanceKey> lostCandidates = new TreeSet<>();
+    final Set<InstanceKey> lostCandidates = new TreeSet<>();
 
-FailoverState(RecoveryContext context) {
+    FailoverState(RecoveryContext context) {
         this.context = context;
         this.catchUpUndo = new CatchUpUndo(context.request().topology());
         this.failure = diagnosedFailure(context);

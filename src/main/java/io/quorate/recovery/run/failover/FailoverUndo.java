@@ -37,7 +37,7 @@ final class FailoverUndo {
     Procedure.Finished run(Aborted aborted) {
         aborted.reasons().forEach(state::recordError);
         state.lostCandidates.forEach(this::reportReplicasOf);
-Optional<String> interruption = aborted.interruption();
+        Optional<String> interruption = aborted.interruption();
         if (aborted.undo().restartsReplicas()) {
             PlanReport report = context.run(state.catchUpUndo.plan().then(state.freeze.undo()));
             interruption = report.interruption();
@@ -60,11 +60,13 @@ Optional<String> interruption = aborted.interruption();
     }
 
     private void reportReplicasOf(InstanceKey candidate) {
-state.failure.topology().replicasOf(candidate).stream()
-.map(Member::key)
-.filter(replica -> !replica.equals(state.failure.failed()) && !state.measurement.positions().containsKey(replica))
-.forEach(replica -> state.recordError(replica + " stays below the lost candidate " + candidate + "; rejoin that server, or relocate the replica"));
-}
+        state.failure.topology().replicasOf(candidate).stream()
+                .map(Member::key)
+                .filter(replica -> !replica.equals(state.failure.failed())
+                        && !state.measurement.positions().containsKey(replica))
+                .forEach(replica -> state.recordError(replica + " stays below the lost candidate " + candidate
+                        + "; rejoin that server, or relocate the replica"));
+    }
 
     /**
      * Before the promotion, an unexpected exception is undone like a refusal. Later it leaves the recovery open, so that it is

@@ -65,8 +65,8 @@ final class LateReturnWatch implements AutoCloseable {
 
     private synchronized boolean intervene() {
         if (!isClosed) {
- hasIntervened = true;
- }
+            hasIntervened = true;
+        }
         return !isClosed;
     }
 

@@ -138,7 +138,8 @@ public final class PrimaryFailover implements Procedure {
     /** Reads the replicas, checks that the primary is still down, and plans the freeze. */
     private void inspect() throws Aborted {
         phases.enter(FailoverPhase.INSPECT);
-        state.failure = state.failure.withTopology(QueryRetry.run(context, state.failure.topology(), state.failure.failed()));
+        state.failure =
+                state.failure.withTopology(QueryRetry.run(context, state.failure.topology(), state.failure.failed()));
         if (planner.prepare(state.failure) instanceof Freeze expected) {
             // Propose the intent now, so that its commit overlaps the reads below.
             intent.stop(expected.stoppedReplicas());
@@ -149,7 +150,8 @@ public final class PrimaryFailover implements Procedure {
         Optional<InstanceKey> reconnected = state.failure.reconnected();
         CompletionStage<Optional<String>> returnCheck = tasks.fork(() -> oldPrimary.evidenceOfReturn(reconnected));
         state.blocked.putAll(Blockages.findAndRecord(seen.positions().values(), context));
-        state.failure = state.failure.withReprobed(seen.withBlockages(state.blocked).positions());
+        state.failure =
+                state.failure.withReprobed(seen.withBlockages(state.blocked).positions());
         Optional<String> evidence = tasks.await(returnCheck).or(() -> oldPrimary.recheckReplicas(seen, intent));
 
         Preparation preparation = planner.prepare(state.failure);
@@ -198,11 +200,13 @@ public final class PrimaryFailover implements Procedure {
             phases.enter(FailoverPhase.FREEZE);
             Set<InstanceKey> notApplying = new HashSet<>(state.blocked.keySet());
             notApplying.addAll(state.measurement.stalled().keySet());
-            PlanReport report = context.run(state.freeze.withoutDraining(notApplying)
+            PlanReport report = context.run(state.freeze
+                    .withoutDraining(notApplying)
                     .planWithout(state.measurement.failures().keySet()));
             state.progress.add(report);
             Aborted.ifInterrupted(report.interruption());
-            state.measurement = state.measurement.refreshedWith(Measurements.of(report)).withBlockages(state.blocked);
+            state.measurement =
+                    state.measurement.refreshedWith(Measurements.of(report)).withBlockages(state.blocked);
         } while (oldPrimary.waitIfOnlyStalled(state.measurement));
     }
 
@@ -273,8 +277,8 @@ public final class PrimaryFailover implements Procedure {
         context.recordAll(describeChoice(candidate.plan));
 
         FailedPrimary.ReturnPoll poll = oldPrimary.pollForReturn();
-        CatchUpWatch watch =
-                CatchUpWatch.start(context, new StalledCatchUp(planner, state.failure, candidate.plan), state.measurement);
+        CatchUpWatch watch = CatchUpWatch.start(
+                context, new StalledCatchUp(planner, state.failure, candidate.plan), state.measurement);
         PlanReport report;
         try (poll;
                 watch) {
@@ -362,7 +366,7 @@ public final class PrimaryFailover implements Procedure {
             return false;
         }
         candidate.executed = status.executed();
-candidate.loss = withdrawn.describe(state.failure, state.measurement, position);
+        candidate.loss = withdrawn.describe(state.failure, state.measurement, position);
         if (candidate.loss.isPresent() && context.policy().constraints().refusesKnownLoss()) {
             throw new Aborted(
                     Undo.FREEZE_AND_READ_ONLY,
@@ -397,15 +401,18 @@ candidate.loss = withdrawn.describe(state.failure, state.measurement, position);
                                 + " writes. Fence the old primary, then run set-writeable on " + candidate.key());
             }
         }
-        LateReturnWatch watch = LateReturnWatch.start(context, oldPrimary, planner.setReturnedPrimaryReadOnly(state.failure));
-PlanReport report;
-try (watch) {
-report = context.run(candidate.plan.makeWritable());
-}
-if (!report.isDone() && watch.hasIntervened()) {
-state.recordError(state.failure.failed() + " came back while " + candidate.key() + " may have been writable, so Quorate tried to set it read-only. If no replica is promoted, compare the two servers and run set-writeable on one of them");
-}
-return steps.check(candidate, report);
+        LateReturnWatch watch =
+                LateReturnWatch.start(context, oldPrimary, planner.setReturnedPrimaryReadOnly(state.failure));
+        PlanReport report;
+        try (watch) {
+            report = context.run(candidate.plan.makeWritable());
+        }
+        if (!report.isDone() && watch.hasIntervened()) {
+            state.recordError(
+                    state.failure.failed() + " came back while " + candidate.key()
+                            + " may have been writable, so Quorate tried to set it read-only. If no replica is promoted, compare the two servers and run set-writeable on one of them");
+        }
+        return steps.check(candidate, report);
     }
 
     // Repoint
@@ -413,13 +420,15 @@ return steps.check(candidate, report);
     private Finished repoint(Candidate promoted) {
         phases.enter(FailoverPhase.REPOINT);
         promoted.loss.ifPresent(state::recordError);
-CompletionStage<List<String>> holders = new UnmeasuredServers(context, state.failure, state.measurement, promoted).startCheck();
-Finished finished = new Repointing(context, planner, state.progress, state.failure, promoted.plan, state.measurement).run();
-List<String> missing = new ArrayList<>(tasks.await(holders));
-if (promoted.loss.isPresent()) {
-missing.addAll(withdrawn.possibleHolders(state.failure, state.measurement));
-}
-return new Finished(finished.result().withFailure(missing), finished.interruption());
+        CompletionStage<List<String>> holders =
+                new UnmeasuredServers(context, state.failure, state.measurement, promoted).startCheck();
+        Finished finished =
+                new Repointing(context, planner, state.progress, state.failure, promoted.plan, state.measurement).run();
+        List<String> missing = new ArrayList<>(tasks.await(holders));
+        if (promoted.loss.isPresent()) {
+            missing.addAll(withdrawn.possibleHolders(state.failure, state.measurement));
+        }
+        return new Finished(finished.result().withFailure(missing), finished.interruption());
     }
 
     // Early exits

@@ -31,7 +31,8 @@ final class ReplicaReader {
         Plan reads = planner.probeReplicas(failure);
         boolean usesSemiSync = semiSyncOf(failure, failure.failed()).sourceEnabled();
         List<ServerGateway> asynchronous = reads.servers().stream()
-                .filter(replica -> !usesSemiSync || !semiSyncOf(failure, replica).replicaEnabled())
+                .filter(replica ->
+                        !usesSemiSync || !semiSyncOf(failure, replica).replicaEnabled())
                 .sorted()
                 .map(context.connections()::to)
                 .toList();

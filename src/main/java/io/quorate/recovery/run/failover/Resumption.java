@@ -36,7 +36,12 @@ final class Resumption {
     private final FailoverState state;
     private final CandidateSteps steps;
 
-    Resumption(RecoveryContext context, DeadPrimaryPlanner planner, IntentWriter intent, FailoverState state, CandidateSteps steps) {
+    Resumption(
+            RecoveryContext context,
+            DeadPrimaryPlanner planner,
+            IntentWriter intent,
+            FailoverState state,
+            CandidateSteps steps) {
         this.context = context;
         this.request = context.request();
         this.tasks = context.tasks();
@@ -70,8 +75,8 @@ final class Resumption {
                 seen.withBlockages(Blockages.findAndRecord(seen.positions().values(), context));
         Candidate promoted = new Candidate(new CompletionPlanner(context.policy())
                 .plan(state.failure, server.get(), state.measurement, tasks.await(replicas)));
-promoted.executed = server.get().gtid().executed();
-return Optional.of(promoted);
+        promoted.executed = server.get().gtid().executed();
+        return Optional.of(promoted);
     }
 
     private void dropUnreachableCandidate(InstanceKey candidate, RecoveryIntent inherited) throws Aborted {
