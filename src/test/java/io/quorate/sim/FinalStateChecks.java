@@ -329,6 +329,7 @@ final class FinalStateChecks implements SimRaft.Listener {
         for (Write write : acknowledged) {
             if (!primary.has(write)
                     && !isLossReported(write)
+                    && !hasLostInheritedWrite(primary, write)
                     && !write.receivers().stream()
                             .allMatch(host -> faults.wasImpaired(simulation.server(host), write.committedAtNanos()))) {
                 throw new InvariantViolation(
@@ -337,6 +338,21 @@ final class FinalStateChecks implements SimRaft.Listener {
                                 + " acknowledged");
             }
         }
+    }
+
+    /** Quorate notices only the loss of transactions that a restarted primary wrote itself. */
+    private boolean hasLostInheritedWrite(SimServer primary, Write write) {
+        long promotedAt = simulation.recoveries().stream()
+                .filter(recovery -> recovery.kind().replacesPrimary()
+                        && recovery.successor().equals(Optional.of(primary.key())))
+                .mapToLong(recovery -> Invariants.nanos(recovery.startedAt()))
+                .min()
+                .orElse(Long.MAX_VALUE);
+        return write.server() != primary
+                && simulation.recoveries().stream()
+                        .anyMatch(recovery -> recovery.failure().key().equals(primary.key()))
+                && simulation.faults().outages(primary).stream()
+                        .anyMatch(period -> period.hasLostData && period.from > promotedAt);
     }
 
     /** The primary could not be set read-only, and only replicas that the failover lists as lost acknowledged the write. */

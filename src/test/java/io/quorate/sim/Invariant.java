@@ -49,7 +49,7 @@ public enum Invariant {
 
     /**
      * The final primary has each commit that semi-sync acknowledged, unless a recovery reported a loss, or all replicas that
-     * had received the commit were impaired.
+     * had received the commit were impaired, or a successor restarted after its promotion without its predecessor's last commits.
      */
     DURABILITY,
 
