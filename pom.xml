@@ -538,7 +538,7 @@
               <jvm>${test.jvm}</jvm>
               <excludes>
                 <exclude>**/cluster/*</exclude>
-                <exclude>**/story/*</exclude>
+                <exclude>**/soak/*</exclude>
                 <exclude>**/ClientGroupIT.java</exclude>
                 <exclude>**/InterruptedDemoIT.java</exclude>
                 <exclude>**/LeaderDiesDuringRecoveryIT.java</exclude>
@@ -556,7 +556,7 @@
               <reportsDirectory>${project.build.directory}/failsafe-reports/groups</reportsDirectory>
               <includes>
                 <include>**/cluster/*IT.java</include>
-                <include>**/story/*IT.java</include>
+                <include>**/soak/*IT.java</include>
                 <include>**/ClientGroupIT.java</include>
                 <include>**/InterruptedDemoIT.java</include>
                 <include>**/LeaderDiesDuringRecoveryIT.java</include>

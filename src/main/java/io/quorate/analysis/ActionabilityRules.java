@@ -66,7 +66,7 @@ final class ActionabilityRules {
             return Actionability.notYet(
                     "Waiting for evidence from some replicas: " + summarizeEvidence(facts), nextReview(facts));
         }
-        SourceFailure timing = facts.timing().orElseThrow();
+        SourceFailure timing = facts.failureTiming().orElseThrow();
         if (timing.mayBeStall()) {
             return Actionability.notYet(
                     "The primary may only be stalled; it is replaced after "
@@ -100,7 +100,7 @@ final class ActionabilityRules {
                         requiredAttempts(facts),
                         max(
                                 requiredDuration(facts),
-                                facts.timing().orElseThrow().stallDelay()),
+                                facts.failureTiming().orElseThrow().stallDelay()),
                         requiredReplicas)
                 + ")";
     }
@@ -169,7 +169,7 @@ final class ActionabilityRules {
     }
 
     private static Duration requiredDuration(Facts facts) {
-        return facts.timing().orElseThrow().window();
+        return facts.failureTiming().orElseThrow().window();
     }
 
     /** The failure must last one poll interval, so that hooks do not run for a transient fault. */
@@ -190,7 +190,7 @@ final class ActionabilityRules {
         if (!facts.settings().replacesUnableToWrite()) {
             return Actionability.detectionOnly("A reachable primary is not replaced (ReplacePrimaryThatCannotWrite)");
         }
-        if (!failures.isUnable()) {
+        if (!failures.isServerFault()) {
             return Actionability.detectionOnly("A session may hold a lock, which does not justify a failover");
         }
         int attempts = requiredAttempts(facts);

@@ -4,7 +4,7 @@ import io.quorate.model.Instance;
 import io.quorate.model.InstanceKey;
 import io.quorate.model.Member;
 import io.quorate.model.Topology;
-import io.quorate.model.WriteTrial;
+import io.quorate.model.WriteCheckResult;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.HashMap;
@@ -83,7 +83,7 @@ public final class AnalysisMemory {
         }
         Map<InstanceKey, IoThreadHistory> after = changed == null ? threads : changed;
         FrozenCoordinates frozenNow = frozen.after(topology);
-        Map<InstanceKey, WriteFailures> writesNow = writesIn(topology);
+        Map<InstanceKey, WriteFailures> writesNow = writeFailuresIn(topology);
         ReplicaStalls stallsNow = stalls.after(topology);
         ClientRefusals clientRefusalsNow = clientRefusals.after(topology);
         SourceHistory sourcesNow = sources.after(topology, context);
@@ -101,7 +101,7 @@ public final class AnalysisMemory {
     }
 
     /** Adds the result of a write probe. Returns this instance if nothing changes. */
-    public AnalysisMemory after(WriteTrial trial) {
+    public AnalysisMemory after(WriteCheckResult trial) {
         boolean isFailure = trial.isFailure();
         if (!isFailure && !writes.containsKey(trial.key())) {
             return this;
@@ -120,7 +120,7 @@ public final class AnalysisMemory {
         return new AnalysisMemory(startedAt, threads, frozen, writes, stalls, clientRefusals, sources.after(reconnect));
     }
 
-    private Map<InstanceKey, WriteFailures> writesIn(Topology topology) {
+    private Map<InstanceKey, WriteFailures> writeFailuresIn(Topology topology) {
         if (writes.keySet().stream().allMatch(key -> topology.member(key).isPresent())) {
             return writes;
         }

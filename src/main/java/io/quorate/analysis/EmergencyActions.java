@@ -82,7 +82,7 @@ final class EmergencyActions {
 
     private static List<EmergencyAction> probeAndReconnect(Facts facts) {
         List<EmergencyAction> actions = probeSourceAndReplicas(facts);
-        if (facts.timing()
+        if (facts.failureTiming()
                 .filter(timing -> !facts.now().isBefore(timing.reconnectFrom()))
                 .isEmpty()) {
             return actions;

@@ -2,7 +2,6 @@ package io.quorate.analysis;
 
 import io.quorate.model.BinlogCoordinates;
 import io.quorate.model.GroupMembership;
-import io.quorate.model.Hindrances;
 import io.quorate.model.Instance;
 import io.quorate.model.InstanceKey;
 import io.quorate.model.Member;
@@ -13,6 +12,7 @@ import io.quorate.model.ReplicationChannel;
 import io.quorate.model.ReplicationGap;
 import io.quorate.model.ReplicationGaps;
 import io.quorate.model.SemiSync;
+import io.quorate.model.ServerImpairments;
 import io.quorate.model.ThreadState;
 import io.quorate.model.Topology;
 import io.quorate.model.gtid.GtidSet;
@@ -75,7 +75,7 @@ public final class Facts {
     }
 
     /** The timing of the server's current failure; empty while the server is reachable. */
-    Optional<SourceFailure> timing() {
+    Optional<SourceFailure> failureTiming() {
         return timing;
     }
 
@@ -274,7 +274,7 @@ public final class Facts {
      * other transactions. False once a tag on the replica records the divergence.
      */
     public boolean hasDiverged() {
-        return memory.sources().lostTails().hasDiverged(key());
+        return memory.sources().lostTransactionTracker().hasDiverged(key());
     }
 
     /**
@@ -282,7 +282,7 @@ public final class Facts {
      * received those new transactions.
      */
     public Optional<GtidSet> reusedGtids() {
-        return memory.sources().lostTails().reusedBy(key());
+        return memory.sources().lostTransactionTracker().reusedBy(key());
     }
 
     public int depth() {
@@ -338,12 +338,12 @@ public final class Facts {
         return memory.refusingFor(member);
     }
 
-    private Hindrances hindrances() {
-        return member.instance().map(Instance::hindrances).orElse(Hindrances.NONE);
+    private ServerImpairments hindrances() {
+        return member.instance().map(Instance::hindrances).orElse(ServerImpairments.NONE);
     }
 
     /** Describes each setting of a primary (semi-sync, event scheduler) that the server has lost in a restart. */
-    List<String> missingRole() {
+    List<String> missingPrimarySettings() {
         return PrimaryRole.toRestore(member)
                 .flatMap(role -> member.instance().map(role::missingFrom))
                 .orElse(List.of());

@@ -31,10 +31,10 @@ public record ReplicaReport(Member replica, ReplicaEvidence replicaEvidence) {
             Optional<SourceFailure> failure,
             AnalysisSettings settings,
             AnalysisMemory memory) {
-        return new ReplicaReport(replica, testimony(replica, isValid, failure, settings, memory));
+        return new ReplicaReport(replica, classify(replica, isValid, failure, settings, memory));
     }
 
-    private static ReplicaEvidence testimony(
+    private static ReplicaEvidence classify(
             Member replica,
             boolean isValid,
             Optional<SourceFailure> failure,

@@ -207,9 +207,9 @@ final class Rules {
                         .when(primary(f -> f.isValid()
                                 && !f.isReadOnly()
                                 && someReplicate(f)
-                                && !f.missingRole().isEmpty()))
+                                && !f.missingPrimarySettings().isEmpty()))
                         .describe(f -> "The primary has restarted and accepts writes, but "
-                                + String.join(" and ", f.missingRole())
+                                + String.join(" and ", f.missingPrimarySettings())
                                 + "; set-writeable restores that, and removing the tag " + PrimaryRole.TAG
                                 + " accepts it"),
                 rule(PRIMARY_SINGLE_REPLICA_NOT_REPLICATING)

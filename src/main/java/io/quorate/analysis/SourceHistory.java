@@ -16,12 +16,12 @@ import java.util.Optional;
 record SourceHistory(
         WritablePrimaries writablePrimaries,
         PrimaryIdentities identities,
-        LostTails lostTails,
+        LostTransactionTracker lostTransactionTracker,
         Map<InstanceKey, Outages> outages,
         Map<InstanceKey, ForcedReconnect> reconnects) {
 
-    static final SourceHistory NONE =
-            new SourceHistory(WritablePrimaries.NONE, PrimaryIdentities.NONE, LostTails.NONE, Map.of(), Map.of());
+    static final SourceHistory NONE = new SourceHistory(
+            WritablePrimaries.NONE, PrimaryIdentities.NONE, LostTransactionTracker.NONE, Map.of(), Map.of());
 
     SourceHistory after(Topology topology, ClusterContext context) {
         Map<InstanceKey, Outages> failed = new HashMap<>();
@@ -31,7 +31,7 @@ record SourceHistory(
         }
         Map<InstanceKey, ForcedReconnect> activeReconnects = new HashMap<>(reconnects);
         activeReconnects.values().removeIf(reconnect -> isObsolete(reconnect, topology));
-        LostTails lost = lostTails.after(topology);
+        LostTransactionTracker lost = lostTransactionTracker.after(topology);
         return new SourceHistory(
                 writablePrimaries.after(topology, context.detachedMembers()),
                 identities.after(topology, context.storedIdentity(), lost.primaries()),
@@ -43,7 +43,7 @@ record SourceHistory(
     SourceHistory after(ForcedReconnect reconnect) {
         Map<InstanceKey, ForcedReconnect> next = new HashMap<>(reconnects);
         next.put(reconnect.replica(), reconnect);
-        return new SourceHistory(writablePrimaries, identities, lostTails, outages, next);
+        return new SourceHistory(writablePrimaries, identities, lostTransactionTracker, outages, next);
     }
 
     private static boolean isObsolete(ForcedReconnect reconnect, Topology topology) {

@@ -2,7 +2,7 @@ package io.quorate.analysis;
 
 import io.quorate.model.InstanceKey;
 import io.quorate.model.WallTime;
-import io.quorate.model.WriteTrial;
+import io.quorate.model.WriteCheckResult;
 import java.time.Instant;
 
 /**
@@ -10,13 +10,13 @@ import java.time.Instant;
  *
  * @param since the start of the first probe
  * @param latest the start of the latest probe
- * @param isUnable whether the latest probe failed because of the server itself, and not because a session holds a lock
+ * @param isServerFault whether the latest probe failed because of the server itself, and not because a session holds a lock
  * @param reason why the latest probe failed
  */
-record WriteFailures(Instant since, int attempts, Instant latest, boolean isUnable, String reason) {
+record WriteFailures(Instant since, int attempts, Instant latest, boolean isServerFault, String reason) {
 
-    static WriteFailures first(WriteTrial trial) {
-        return new WriteFailures(trial.began(), 1, trial.began(), isUnable(trial), trial.message());
+    static WriteFailures first(WriteCheckResult trial) {
+        return new WriteFailures(trial.began(), 1, trial.began(), isServerFault(trial), trial.message());
     }
 
     Evidence evidence(InstanceKey server) {
@@ -26,11 +26,11 @@ record WriteFailures(Instant since, int attempts, Instant latest, boolean isUnab
                 "has committed none of the last " + attempts + " writes since " + WallTime.text(since) + ": " + reason);
     }
 
-    WriteFailures plus(WriteTrial next) {
-        return new WriteFailures(since, attempts + 1, next.began(), isUnable(next), next.message());
+    WriteFailures plus(WriteCheckResult next) {
+        return new WriteFailures(since, attempts + 1, next.began(), isServerFault(next), next.message());
     }
 
-    private static boolean isUnable(WriteTrial trial) {
-        return trial.result() == WriteTrial.Result.UNABLE;
+    private static boolean isServerFault(WriteCheckResult trial) {
+        return trial.result() == WriteCheckResult.Result.UNABLE;
     }
 }

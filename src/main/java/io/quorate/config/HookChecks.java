@@ -30,7 +30,7 @@ final class HookChecks {
             .flatMap(placeholder -> placeholder.names().stream())
             .toList();
     private static final Pattern BRACES = Pattern.compile("(?<!\\$)\\{([A-Za-z_]+)}");
-    private static final String WITHOUT_PLACEHOLDERS = "PostTakeMasterProcesses";
+    private static final String LIST_WITHOUT_PLACEHOLDERS = "PostTakeMasterProcesses";
     private static final int MAX_EDIT_DISTANCE = 2;
 
     private HookChecks() {}
@@ -41,7 +41,7 @@ final class HookChecks {
         }
         c.hookSets().forEach((name, set) -> {
             Reporter reporter = new Reporter(checks, HookKeys.HOOK_SETS, "HookSets, in \"" + name + "\": ");
-            set.forEach((point, forms) -> check(point, forms, reporter));
+            set.forEach((point, definitions) -> check(point, definitions, reporter));
         });
     }
 
@@ -60,15 +60,15 @@ final class HookChecks {
         }
     }
 
-    private static void check(HookPoint point, List<HookDefinition> forms, Reporter reporter) {
+    private static void check(HookPoint point, List<HookDefinition> definitions, Reporter reporter) {
         boolean isValid = true;
-        for (int i = 0; i < forms.size(); i++) {
-            isValid &= forms.get(i) instanceof HookDefinition.Command command
+        for (int i = 0; i < definitions.size(); i++) {
+            isValid &= definitions.get(i) instanceof HookDefinition.Command command
                     ? check(point, command.text(), reporter)
-                    : check(point, i + 1, (HookDefinition.Webhook) forms.get(i), reporter);
+                    : check(point, i + 1, (HookDefinition.Webhook) definitions.get(i), reporter);
         }
         if (isValid) {
-            findings(point, forms).forEach(reporter::warn);
+            findings(point, definitions).forEach(reporter::warn);
         }
     }
 
@@ -76,14 +76,14 @@ final class HookChecks {
      * Returns the warnings that {@code HookSettings} has about the list. The configured shell is not checked, because
      * the host that runs the hooks may have other shells than this host. No certificates are read.
      */
-    private static List<String> findings(HookPoint point, List<HookDefinition> forms) {
+    private static List<String> findings(HookPoint point, List<HookDefinition> definitions) {
         List<HookDefinition> plain =
-                forms.stream().map(HookChecks::withoutCaFile).toList();
+                definitions.stream().map(HookChecks::withoutCaFile).toList();
         HookSettings settings = HookSettings.ofDefinitions(
                 Map.of(point, plain),
                 "sh",
                 Duration.ofSeconds(1),
-                new HookSettings.Confidential(Set.of(), List.of()),
+                new HookSettings.ConfiguredSecrets(Set.of(), List.of()),
                 file -> {
                     throw new IllegalStateException("not read: " + file);
                 });
@@ -92,10 +92,10 @@ final class HookChecks {
                 .toList();
     }
 
-    private static HookDefinition withoutCaFile(HookDefinition form) {
-        return form instanceof HookDefinition.Webhook webhook
+    private static HookDefinition withoutCaFile(HookDefinition definition) {
+        return definition instanceof HookDefinition.Webhook webhook
                 ? new HookDefinition.Webhook(webhook.uri(), webhook.headers(), Optional.empty(), webhook.options())
-                : form;
+                : definition;
     }
 
     private static boolean check(HookPoint point, int position, HookDefinition.Webhook webhook, Reporter reporter) {
@@ -121,7 +121,7 @@ final class HookChecks {
         for (MatchResult found : BRACES.matcher(command).results().toList()) {
             String word = found.group(1);
             boolean known = PLACEHOLDERS.contains(word);
-            if (known && key.equals(WITHOUT_PLACEHOLDERS)) {
+            if (known && key.equals(LIST_WITHOUT_PLACEHOLDERS)) {
                 reporter.warn(key + " has no placeholders, so {" + word
                         + "} is not expanded; use $1 (promoted) and $2 (demoted)");
             }

@@ -73,11 +73,11 @@ final class HookReader {
 
     /** Empty if an error was reported. */
     Optional<List<HookDefinition>> read(JsonNode list) {
-        List<HookDefinition> forms = new ArrayList<>();
+        List<HookDefinition> definitions = new ArrayList<>();
         for (JsonNode element : list) {
-            new Element(element, forms.size() + 1).read().ifPresent(forms::add);
+            new Element(element, definitions.size() + 1).read().ifPresent(definitions::add);
         }
-        return forms.size() == list.size() ? Optional.of(List.copyOf(forms)) : Optional.empty();
+        return definitions.size() == list.size() ? Optional.of(List.copyOf(definitions)) : Optional.empty();
     }
 
     /** Reads one element of the list, which defines one hook. */
@@ -105,26 +105,26 @@ final class HookReader {
                 return Optional.empty();
             }
             checkFields(isCommand ? COMMAND_FIELDS : WEBHOOK_FIELDS);
-            HookOptions terms = terms();
-            Optional<? extends HookDefinition> form = isCommand ? command(terms) : webhook(terms);
-            return hasError ? Optional.empty() : form.map(read -> read);
+            HookOptions options = options();
+            Optional<? extends HookDefinition> definition = isCommand ? command(options) : webhook(options);
+            return hasError ? Optional.empty() : definition.map(read -> read);
         }
 
-        private Optional<HookDefinition.Command> command(HookOptions terms) {
+        private Optional<HookDefinition.Command> command(HookOptions options) {
             boolean receivesEvent =
                     word("input", "event", "none").orElse("event").equals("event");
-            return text("command", Rule.SHELL).map(text -> new HookDefinition.Command(text, terms, receivesEvent));
+            return text("command", Rule.SHELL).map(text -> new HookDefinition.Command(text, options, receivesEvent));
         }
 
-        private Optional<HookDefinition.Webhook> webhook(HookOptions terms) {
+        private Optional<HookDefinition.Webhook> webhook(HookOptions options) {
             Map<String, Secret> headers = headers();
             Optional<Path> caFile = text("caFile", Rule.STRICT).map(Path::of);
             return text("url", Rule.STRICT)
                     .flatMap(this::uri)
-                    .map(uri -> new HookDefinition.Webhook(uri, headers, caFile, terms));
+                    .map(uri -> new HookDefinition.Webhook(uri, headers, caFile, options));
         }
 
-        private HookOptions terms() {
+        private HookOptions options() {
             return new HookOptions(
                     text("name", Rule.STRICT),
                     number("timeoutSeconds", 0.001, MAX_TIMEOUT_SECONDS).map(Element::duration),

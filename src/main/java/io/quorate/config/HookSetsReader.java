@@ -64,7 +64,7 @@ final class HookSetsReader {
             } else {
                 listReader
                         .apply(list.getValue(), message -> error(where + message))
-                        .ifPresent(forms -> read.put(point.get(), forms));
+                        .ifPresent(definitions -> read.put(point.get(), definitions));
             }
         }
         return Collections.unmodifiableMap(read);

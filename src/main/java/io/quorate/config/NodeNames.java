@@ -111,12 +111,12 @@ public final class NodeNames {
      */
     public static List<Finding> atStart(Configuration c, ConfigEnvironment environment) {
         return of(c, environment)
-                .flatMap(names -> names.isListed() ? names.loopbackName() : names.otherSpelling())
+                .flatMap(names -> names.isListed() ? names.checkLoopbackName() : names.checkOtherSpelling())
                 .stream()
                 .toList();
     }
 
-    private Optional<Finding> otherSpelling() {
+    private Optional<Finding> checkOtherSpelling() {
         lookUpAll();
         List<Entry> same = entries.stream()
                 .filter(entry -> entry.address().port() == own.port()
@@ -153,7 +153,7 @@ public final class NodeNames {
      * Reports a {@code RaftBind} host name that resolves to a loopback address, which the other nodes cannot connect
      * to. This is common: Debian and Ubuntu map the machine's own name to 127.0.1.1 in /etc/hosts.
      */
-    private Optional<Finding> loopbackName() {
+    private Optional<Finding> checkLoopbackName() {
         boolean bindsToOwnName = own.literal().isEmpty()
                 && NodeAddress.parse(c.get(RaftKeys.RAFT_BIND), c.get(RaftKeys.DEFAULT_RAFT_PORT))
                         .equals(Optional.of(own));

@@ -27,7 +27,7 @@ final class ValueReader {
      * The password keys in which orchestrator substitutes variables. For compatibility, an unset variable in these keys
      * becomes an empty string instead of an error.
      */
-    private static final Set<String> LENIENT = Set.of("MySQLOrchestratorPassword", "MySQLTopologyPassword");
+    private static final Set<String> UNSET_IS_EMPTY_KEYS = Set.of("MySQLOrchestratorPassword", "MySQLTopologyPassword");
 
     private static final int MAX_EXCERPT_LENGTH = 80;
 
@@ -60,7 +60,7 @@ final class ValueReader {
     }
 
     private static Substitution.Rule ruleFor(Key<?> key) {
-        return LENIENT.contains(key.target().orElse(key.name()))
+        return UNSET_IS_EMPTY_KEYS.contains(key.target().orElse(key.name()))
                 ? Substitution.Rule.UNSET_IS_EMPTY
                 : Substitution.Rule.STRICT;
     }
@@ -180,7 +180,7 @@ final class ValueReader {
         }
 
         private Optional<Object> hooks(JsonNode node) {
-            return hooks(node, this::error).map(forms -> forms);
+            return hooks(node, this::error).map(definitions -> definitions);
         }
 
         private Optional<List<HookDefinition>> hooks(JsonNode node, Consumer<String> errors) {

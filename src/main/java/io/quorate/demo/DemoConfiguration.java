@@ -89,7 +89,7 @@ final class DemoConfiguration {
         values.put("ListenAddress", "127.0.0.1:" + http);
         values.put("MySQLTopologyUser", "quorate");
         values.put("MySQLTopologyPassword", "quorate");
-        values.put("MySQLTopologyBindAddress", ClientAddress.ofNodes());
+        values.put("MySQLTopologyBindAddress", ClientAddress.forNodes());
         values.put("MySQLHostnameResolveMethod", "none");
         values.put("DiscoverySeeds", List.of(seed.toString()));
         values.put("RecoverMasterClusterFilters", List.of("*"));

@@ -106,7 +106,7 @@ final class DemoFailover {
                 "the recovered topology was not discovered",
                 () -> nodes.fleet().stream()
                         .flatMap(f -> StreamSupport.stream(f.path("clusters").spliterator(), false))
-                        .filter(cluster -> DemoTree.isOf(cluster, successor, followers))
+                        .filter(cluster -> DemoTree.hasTopology(cluster, successor, followers))
                         .findFirst());
         console.println("\nThe topology now:\n");
         console.println(DemoTree.of(recovered));

@@ -50,7 +50,7 @@ final class DemoTree {
     }
 
     /** Whether the cluster has this primary and this number of replicating replicas. */
-    static boolean isOf(JsonNode cluster, String primary, int replicas) {
+    static boolean hasTopology(JsonNode cluster, String primary, int replicas) {
         return cluster.path("name").asText().equals(primary) && replicating(cluster) == replicas;
     }
 }

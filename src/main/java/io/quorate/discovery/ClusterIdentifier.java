@@ -125,7 +125,7 @@ public final class ClusterIdentifier {
         Set<InstanceKey> shared = new HashSet<>();
         for (Member member : cluster.topology().members()) {
             members.add(member.key());
-            if (member.observation().shared().isPresent()) {
+            if (member.observation().multiSource().isPresent()) {
                 shared.add(member.key());
             }
             if (member.isLastCheckValid()) {

@@ -22,9 +22,9 @@ public final class HookSettings {
      *     hooks' environment
      * @param texts the secret values
      */
-    public record Confidential(Set<String> variables, Collection<String> texts) {
+    public record ConfiguredSecrets(Set<String> variables, Collection<String> texts) {
 
-        public Confidential {
+        public ConfiguredSecrets {
             variables = Set.copyOf(variables);
             texts = List.copyOf(texts);
         }
@@ -55,7 +55,7 @@ public final class HookSettings {
         Map<HookPoint, List<HookDefinition>> definitions = new EnumMap<>(HookPoint.class);
         texts.forEach((point, list) ->
                 definitions.put(point, list.stream().map(HookDefinition::text).toList()));
-        return ofDefinitions(definitions, shell, timeout, new Confidential(withheldVariables, List.of()), file -> {
+        return ofDefinitions(definitions, shell, timeout, new ConfiguredSecrets(withheldVariables, List.of()), file -> {
             throw new IllegalArgumentException("cannot read CA certificates: " + file);
         });
     }
@@ -74,7 +74,7 @@ public final class HookSettings {
             Map<HookPoint, List<HookDefinition>> definitions,
             String shell,
             Duration timeout,
-            Confidential confidential,
+            ConfiguredSecrets configuredSecrets,
             Function<Path, SSLContext> trustLoader) {
         if (shell.isBlank()) {
             throw new IllegalArgumentException("ProcessesShellCommand is empty: name a shell, such as bash");
@@ -85,14 +85,14 @@ public final class HookSettings {
         HookParser parser = new HookParser(trustLoader);
         Map<HookPoint, List<Hook>> hooks = new EnumMap<>(HookPoint.class);
         definitions.forEach((point, list) -> hooks.put(point, parser.hooks(point, list)));
-        List<String> secrets = new ArrayList<>(confidential.texts());
+        List<String> secrets = new ArrayList<>(configuredSecrets.texts());
         secrets.addAll(parser.secrets());
         return new HookSettings(
                 hooks,
                 new Shell(shell.strip()),
                 timeout,
-                confidential.variables(),
-                Redaction.of(secrets, System.getenv(), confidential.variables()));
+                configuredSecrets.variables(),
+                Redaction.of(secrets, System.getenv(), configuredSecrets.variables()));
     }
 
     public static HookSettings none() {

@@ -29,12 +29,12 @@ final class ProcessGroup {
 
     /** Prefixes the command with {@code setsid} if it is available. */
     static List<String> inNewGroup(List<String> command) {
-        List<String> line = new ArrayList<>();
+        List<String> fullCommand = new ArrayList<>();
         if (HAS_SETSID) {
-            line.add("setsid");
+            fullCommand.add("setsid");
         }
-        line.addAll(command);
-        return line;
+        fullCommand.addAll(command);
+        return fullCommand;
     }
 
     /** Sends SIGTERM to the group, and then SIGKILL. Waits up to the grace period after each signal. */

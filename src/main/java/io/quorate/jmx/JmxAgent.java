@@ -37,7 +37,7 @@ public final class JmxAgent implements AutoCloseable {
     static final String DOMAIN = "io.quorate";
 
     private static final Logger LOG = LoggerFactory.getLogger(JmxAgent.class);
-    private static final Duration REFRESH = Duration.ofSeconds(2);
+    private static final Duration REFRESH_INTERVAL = Duration.ofSeconds(2);
 
     private interface Task {
         void run() throws JMException;
@@ -49,7 +49,7 @@ public final class JmxAgent implements AutoCloseable {
     private final JmxOperations operations;
     private final Notifications notifications = new Notifications();
     private final Map<String, ObjectName> clusters = new HashMap<>();
-    private final List<ObjectName> fixed = new ArrayList<>();
+    private final List<ObjectName> nodeBeanNames = new ArrayList<>();
     private final ReadModel.Subscription subscription;
     private final ScheduledExecutorService thread = new ScheduledThreadPoolExecutor(
             1,
@@ -71,7 +71,7 @@ public final class JmxAgent implements AutoCloseable {
         this.operations = operations;
         thread.execute(logged(this::registerNode));
         var unused = thread.scheduleWithFixedDelay(
-                logged(this::refreshClusters), 0, REFRESH.toMillis(), TimeUnit.MILLISECONDS);
+                logged(this::refreshClusters), 0, REFRESH_INTERVAL.toMillis(), TimeUnit.MILLISECONDS);
         subscription = ports.readModel()
                 .subscribe(new NewEventFilter(
                         ports.readModel(),
@@ -83,12 +83,12 @@ public final class JmxAgent implements AutoCloseable {
             for (int instance = 2; server.get().isRegistered(name("Node")); instance++) {
                 suffix = ",instance=" + instance;
             }
-            fixed.add(register(
+            nodeBeanNames.add(register(
                     "Node",
                     new NamedBean(new NodeBean(ports.readModel(), operations), NodeMXBean.class, notifications)));
         }
         if (ports.localMember().filter(LocalMember::isRaft).isPresent()) {
-            fixed.add(
+            nodeBeanNames.add(
                     0,
                     register(
                             "Raft",
@@ -150,7 +150,7 @@ public final class JmxAgent implements AutoCloseable {
         thread.execute(logged(() -> {
             thread.shutdown();
             keepOnly(alias -> false);
-            for (ObjectName name : fixed) {
+            for (ObjectName name : nodeBeanNames) {
                 server.get().unregisterMBean(name);
             }
         }));

@@ -21,7 +21,7 @@ public record ClusterMetrics(ClusterView cluster) {
      */
     public static List<ClusterView> clusters(FleetView view) {
         return view.clusters().stream()
-                .filter(cluster -> owner(cluster, view).isEmpty())
+                .filter(cluster -> originalCluster(cluster, view).isEmpty())
                 .toList();
     }
 
@@ -29,7 +29,7 @@ public record ClusterMetrics(ClusterView cluster) {
     public static Map<String, List<Member>> leftBehind(FleetView view) {
         Map<String, List<Member>> servers = new HashMap<>();
         for (ClusterView part : view.clusters()) {
-            owner(part, view)
+            originalCluster(part, view)
                     .ifPresent(owner -> part.topology().members().stream()
                             .filter(member -> owner.member(member.key()).isEmpty())
                             .forEach(servers.computeIfAbsent(owner.name(), name -> new ArrayList<>())::add));
@@ -37,7 +37,7 @@ public record ClusterMetrics(ClusterView cluster) {
         return servers;
     }
 
-    private static Optional<ClusterView> owner(ClusterView part, FleetView view) {
+    private static Optional<ClusterView> originalCluster(ClusterView part, FleetView view) {
         return part.leftBehind()
                 .flatMap(status -> view.clusterOf(status.primary()))
                 .filter(owner -> owner.leftBehind().isEmpty());

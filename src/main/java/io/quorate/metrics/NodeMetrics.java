@@ -54,7 +54,7 @@ public final class NodeMetrics implements Telemetry {
                 samples.add(EventMeter.LEADER_CHANGE, 0);
             }
         } else if (ports.readModel().leadership().isLeader()) {
-            onHistory(event);
+            countEvent(event);
         }
     }
 
@@ -62,7 +62,7 @@ public final class NodeMetrics implements Telemetry {
      * Counts a detection or recovery. Only the leader calls this method, so that summing a counter over all nodes
      * counts each event once.
      */
-    private void onHistory(FleetEvent event) {
+    private void countEvent(FleetEvent event) {
         if (event instanceof FleetEvent.FailureDetected detected) {
             FailureSummary failure = detected.detection().failure();
             samples.add(EventMeter.DETECTION, 0, failure.clusterAlias(), failure.analysis());
@@ -98,25 +98,25 @@ public final class NodeMetrics implements Telemetry {
             return Optional.empty();
         }
         if (scraping.isDone()) {
-            scraping = CompletableFuture.supplyAsync(() -> drained().scrape(), registryThread);
+            scraping = CompletableFuture.supplyAsync(() -> drainSamples().scrape(), registryThread);
         }
         return Optional.of(scraping);
     }
 
     @Override
     public CompletionStage<Map<String, Long>> legacyValues() {
-        return CompletableFuture.supplyAsync(() -> drained().legacyValues(), registryThread);
+        return CompletableFuture.supplyAsync(() -> drainSamples().legacyValues(), registryThread);
     }
 
     private void onBatch() {
         boolean isFirstUse = registry == null;
-        Registry current = drained();
+        Registry current = drainSamples();
         if (isFirstUse && settings.servesPrometheus()) {
             current.warmUp();
         }
     }
 
-    private Registry drained() {
+    private Registry drainSamples() {
         Registry current = registry;
         if (current == null) {
             current = new Registry(settings, ports, background);

@@ -20,7 +20,7 @@ final class ReadinessCache {
 
     private static final Duration AGE_PER_SERVER = Duration.ofMillis(60);
     private static final int SERVERS_AT_MAX_AGE = 1_000;
-    private static final Duration WAIT = Duration.ofMillis(20);
+    private static final Duration REFRESH_WAIT = Duration.ofMillis(20);
 
     private final Ports ports;
     private final Executor background;
@@ -39,7 +39,7 @@ final class ReadinessCache {
             due = now.plus(AGE_PER_SERVER.multipliedBy(Math.min(view.keys().size(), SERVERS_AT_MAX_AGE)));
             refresh = CompletableFuture.supplyAsync(() -> compute(view), background);
             known = refresh.copy()
-                    .completeOnTimeout(known, WAIT.toMillis(), TimeUnit.MILLISECONDS)
+                    .completeOnTimeout(known, REFRESH_WAIT.toMillis(), TimeUnit.MILLISECONDS)
                     .join();
         }
         return known;

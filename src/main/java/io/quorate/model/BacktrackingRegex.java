@@ -69,10 +69,10 @@ final class BacktrackingRegex implements UserPattern.Engine {
     }
 
     /** Thrown when a search exceeds its step limit. */
-    static final class DeadlineExceeded extends RuntimeException {
+    static final class StepLimitExceeded extends RuntimeException {
         private static final long serialVersionUID = 1L;
 
-        DeadlineExceeded() {
+        StepLimitExceeded() {
             super(null, null, false, false);
         }
     }
@@ -89,7 +89,7 @@ final class BacktrackingRegex implements UserPattern.Engine {
         private void spend(long steps) {
             stepsLeft -= steps;
             if (stepsLeft < 0) {
-                throw new DeadlineExceeded();
+                throw new StepLimitExceeded();
             }
         }
 

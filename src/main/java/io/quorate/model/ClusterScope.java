@@ -68,7 +68,7 @@ public final class ClusterScope {
             Member member = pending.pop();
             // Skip a multi-source replica and its replicas, because they also hold the transactions of other clusters.
             boolean isMixed =
-                    member.depth() > 0 && member.observation().shared().isPresent();
+                    member.depth() > 0 && member.observation().multiSource().isPresent();
             if (!isMixed && visited.add(member.key())) {
                 member.instance().ifPresent(writers::add);
                 pending.addAll(cluster.replicasOf(member.key()));
@@ -132,7 +132,7 @@ public final class ClusterScope {
 
     private static boolean isShared(InstanceKey key, Topology cluster) {
         return cluster.member(key)
-                .flatMap(member -> member.observation().shared())
+                .flatMap(member -> member.observation().multiSource())
                 .isPresent();
     }
 

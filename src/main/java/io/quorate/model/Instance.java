@@ -44,13 +44,13 @@ public record Instance(
         SemiSync semiSync,
         Optional<GroupMembership> group,
         SortedSet<InstanceKey> replicas,
-        Place place,
+        ServerLocation place,
         Optional<PromotionRule> promotionRule,
         String clusterAlias,
         String clusterDomain,
         boolean usesPseudoGtid,
         boolean replicationCredentialsAvailable,
-        Hindrances hindrances,
+        ServerImpairments hindrances,
         ScheduledEvents events,
         ServerSettings settings) {
 

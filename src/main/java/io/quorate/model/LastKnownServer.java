@@ -44,11 +44,11 @@ public record LastKnownServer(
             String version,
             String versionComment,
             boolean isReadOnly,
-            Logging logging,
-            List<Link> links,
-            Acknowledging semiSync,
+            StoredBinaryLog logging,
+            List<StoredChannel> links,
+            StoredSemiSync semiSync,
             Optional<GroupMembership> group,
-            Place place,
+            ServerLocation place,
             String alias,
             String clusterAlias,
             String clusterDomain,
@@ -66,11 +66,11 @@ public record LastKnownServer(
                     server.version().text(),
                     server.version().comment(),
                     server.isReadOnly(),
-                    Logging.of(server),
+                    StoredBinaryLog.of(server),
                     server.channels().stream()
-                            .map(c -> new Link(c.name(), c.source(), c.user(), c.gtidMode()))
+                            .map(c -> new StoredChannel(c.name(), c.source(), c.user(), c.gtidMode()))
                             .toList(),
-                    Acknowledging.of(server.semiSync()),
+                    StoredSemiSync.of(server.semiSync()),
                     server.group(),
                     server.place(),
                     server.alias(),
@@ -84,7 +84,7 @@ public record LastKnownServer(
     }
 
     /** Binary log settings. */
-    public record Logging(
+    public record StoredBinaryLog(
             boolean isEnabled,
             boolean logsReplicaUpdates,
             String format,
@@ -92,9 +92,9 @@ public record LastKnownServer(
             String gtidMode,
             boolean usesPseudoGtid) {
 
-        static Logging of(Instance server) {
+        static StoredBinaryLog of(Instance server) {
             BinaryLog log = server.binaryLog();
-            return new Logging(
+            return new StoredBinaryLog(
                     log.isEnabled(),
                     log.logsReplicaUpdates(),
                     log.format(),
@@ -109,7 +109,8 @@ public record LastKnownServer(
     }
 
     /** A replication channel. */
-    public record Link(String name, InstanceKey source, String user, ReplicationChannel.Positioning positioning) {
+    public record StoredChannel(
+            String name, InstanceKey source, String user, ReplicationChannel.Positioning positioning) {
 
         /**
          * The I/O thread is reported as connecting, so the channel counts neither as replicating nor as stopped by an
@@ -138,7 +139,7 @@ public record LastKnownServer(
     }
 
     /** The semi-sync settings, stored so that a failover can apply them to the new primary. */
-    public record Acknowledging(
+    public record StoredSemiSync(
             boolean isAvailable,
             boolean sourceEnabled,
             Duration timeout,
@@ -148,8 +149,8 @@ public record LastKnownServer(
             int priority,
             boolean isLossless) {
 
-        static Acknowledging of(SemiSync s) {
-            return new Acknowledging(
+        static StoredSemiSync of(SemiSync s) {
+            return new StoredSemiSync(
                     s.isAvailable(),
                     s.sourceEnabled(),
                     s.sourceTimeout(),
@@ -233,7 +234,7 @@ public record LastKnownServer(
                 false,
                 profile.logging().toBinaryLog(),
                 new GtidState(profile.logging().gtidMode(), Optional.empty(), Optional.empty(), Optional.empty()),
-                profile.links().stream().map(Link::toChannel).toList(),
+                profile.links().stream().map(StoredChannel::toChannel).toList(),
                 ReplicationLag.UNKNOWN,
                 profile.semiSync().toSemiSync(),
                 profile.group(),
@@ -244,7 +245,7 @@ public record LastKnownServer(
                 profile.clusterDomain(),
                 profile.logging().usesPseudoGtid(),
                 false,
-                Hindrances.NONE,
+                ServerImpairments.NONE,
                 ScheduledEvents.ofRunning(profile.runningEvents()),
                 ServerSettings.NONE);
     }

@@ -31,7 +31,8 @@ public final class LostTransactions {
     private LostTransactions() {}
 
     /** The transactions that a replica had received before it lost the connection to its source. */
-    public record Received(InstanceKey source, GtidSet transactions, BinlogCoordinates coordinates, Instant readBy) {
+    public record Received(
+            InstanceKey source, GtidSet transactions, BinlogCoordinates coordinates, Instant probeEndedAt) {
 
         /**
          * Empty unless the I/O thread has failed, because only then can the received transactions predate a restart of
@@ -64,7 +65,7 @@ public final class LostTransactions {
                             .filter(start ->
                                     BinlogCoordinates.binary(start.file(), 0).follows(coordinates))
                             .isPresent();
-            return isOfOlderFile || readBy.isBefore(latestStartTime(primary, probedAt))
+            return isOfOlderFile || probeEndedAt.isBefore(latestStartTime(primary, probedAt))
                     ? missingAtStart(primary, transactions)
                     : Optional.empty();
         }
@@ -115,8 +116,8 @@ public final class LostTransactions {
                 .map(written -> written.<GtidSet>fold(
                         oracle -> oracle.subtract(oracle.subtract(lost)),
                         mariaDb -> MariaDbGtidSet.of(mariaDb.lastGtids().stream()
-                                .filter(gtid -> lost instanceof MariaDbGtidSet heads
-                                        && heads.domainIds().contains(gtid.domain()))
+                                .filter(gtid -> lost instanceof MariaDbGtidSet lostGtids
+                                        && lostGtids.domainIds().contains(gtid.domain()))
                                 .toList())))
                 .filter(set -> !set.isEmpty());
     }

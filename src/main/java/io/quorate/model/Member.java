@@ -65,8 +65,8 @@ public record Member(Observation observation, Annotations annotations, int depth
                 .orElse(PromotionRule.NEUTRAL);
     }
 
-    public Place place() {
-        return instance().map(Instance::place).orElse(Place.UNKNOWN);
+    public ServerLocation place() {
+        return instance().map(Instance::place).orElse(ServerLocation.UNKNOWN);
     }
 
     public ReplicationLag lag() {

@@ -19,7 +19,7 @@ import java.util.Optional;
  * @param failedAttempts the length of that run; 0 after a successful probe
  * @param latency the duration of the last successful probe
  * @param observer the node that made the latest probe; empty for this node
- * @param shared present if the server replicates from several clusters and {@code instance} is its view in one of them
+ * @param multiSource present if the server replicates from several clusters and {@code instance} is its view in one of them
  */
 public record Observation(
         InstanceKey key,
@@ -33,7 +33,7 @@ public record Observation(
         int failedAttempts,
         Duration latency,
         Optional<String> observer,
-        Optional<Shared> shared) {
+        Optional<MultiSource> multiSource) {
 
     /**
      * The data that a cluster's view of a multi-source replica leaves out; see {@link ClusterScope}.
@@ -41,7 +41,7 @@ public record Observation(
      * @param whole the probe with all channels and all GTIDs
      * @param isHome whether lookups by server key find the server in this cluster
      */
-    public record Shared(Instance whole, boolean isHome) {}
+    public record MultiSource(Instance whole, boolean isHome) {}
 
     /** An observation by this node. */
     public Observation(
@@ -84,7 +84,7 @@ public record Observation(
                 failedAttempts,
                 latency,
                 Optional.of(node),
-                shared);
+                multiSource);
     }
 
     /** A server that was named but never probed. */
@@ -131,7 +131,7 @@ public record Observation(
                 failedAttempts + 1,
                 latency,
                 Optional.empty(),
-                shared);
+                multiSource);
     }
 
     public Observation withInstance(Instance newInstance) {
@@ -147,7 +147,7 @@ public record Observation(
                 failedAttempts,
                 latency,
                 observer,
-                shared);
+                multiSource);
     }
 
     /**
@@ -167,12 +167,12 @@ public record Observation(
                 failedAttempts,
                 latency,
                 observer,
-                whole().map(whole -> new Shared(whole, isHome)));
+                whole().map(whole -> new MultiSource(whole, isHome)));
     }
 
     /** The last successful probe with all channels and all GTIDs. */
     public Optional<Instance> whole() {
-        return shared.isPresent() ? shared.map(Shared::whole) : instance;
+        return multiSource.isPresent() ? multiSource.map(MultiSource::whole) : instance;
     }
 
     /**
@@ -180,13 +180,13 @@ public record Observation(
      * lists of all servers skip those entries, so that the replica is counted once.
      */
     public boolean isHome() {
-        return shared.map(Shared::isHome).orElse(true);
+        return multiSource.map(MultiSource::isHome).orElse(true);
     }
 
     /** The channels of a multi-source replica that belong to other clusters. */
     public List<ReplicationChannel> otherChannels() {
         Optional<String> own = instance.flatMap(Instance::channel).map(ReplicationChannel::name);
-        return shared.stream()
+        return multiSource.stream()
                 .flatMap(all -> ClusterScope.withSource(all.whole().channels()).stream())
                 .filter(channel -> !own.equals(Optional.of(channel.name())))
                 .toList();
@@ -205,7 +205,7 @@ public record Observation(
                 failedAttempts,
                 latency,
                 observer,
-                shared);
+                multiSource);
     }
 
     /** Records the start of a probe. */
@@ -222,7 +222,7 @@ public record Observation(
                 failedAttempts,
                 latency,
                 observer,
-                shared);
+                multiSource);
     }
 
     /** Whether the latest completed probe succeeded. */

@@ -47,7 +47,7 @@ public record PrimaryRole(Optional<SemiSyncSettings> semiSync, boolean runsEvent
         return observation
                 .instance()
                 .filter(server -> !server.isReplica() && Restarts.mayHaveStartedAfter(observation, stored.seenAt()))
-                .flatMap(server -> recordedIn(stored).filter(role -> !role.isHeldBy(server)));
+                .flatMap(server -> recordedIn(stored).filter(role -> !role.isRestoredOn(server)));
     }
 
     /** Returns the role stored in the member's tag; empty if there is no such tag or the member is now a replica. */
@@ -58,7 +58,7 @@ public record PrimaryRole(Optional<SemiSyncSettings> semiSync, boolean runsEvent
     }
 
     /** The member's last probe, with the semi-sync settings that it had before a restart. */
-    public static Optional<Instance> intended(Member member) {
+    public static Optional<Instance> withIntendedSemiSync(Member member) {
         return member.instance()
                 .map(server ->
                         toRestore(member).map(role -> role.appliedTo(server)).orElse(server));
@@ -144,7 +144,7 @@ public record PrimaryRole(Optional<SemiSyncSettings> semiSync, boolean runsEvent
     }
 
     /** Whether the server is writable and has all settings of the role. */
-    public boolean isHeldBy(Instance server) {
+    public boolean isRestoredOn(Instance server) {
         return !server.isReadOnly() && missingFrom(server).isEmpty();
     }
 }

@@ -283,7 +283,7 @@ public record RecoveryRecord(
     }
 
     /** Returns a copy with the given intent. */
-    public RecoveryRecord undertaking(RecoveryIntent next) {
+    public RecoveryRecord undertaking(RecoveryIntent intent) {
         return new RecoveryRecord(
                 id,
                 uid,
@@ -297,7 +297,7 @@ public record RecoveryRecord(
                 ended,
                 result,
                 acknowledgement,
-                Optional.of(next),
+                Optional.of(intent),
                 owesHooks);
     }
 

@@ -67,10 +67,10 @@ public record ReplicationGap(Kind kind, GtidSet missing) {
      * {@code gtid_binlog_state}, because the GTID position also advances over skipped transactions.
      */
     public boolean isFilledOn(Instance server) {
-        if (missing instanceof MariaDbGtidSet heads) {
-            return !heads.isEmpty()
+        if (missing instanceof MariaDbGtidSet lastMissing) {
+            return !lastMissing.isEmpty()
                     && ReplicationGaps.binlogState(server)
-                            .filter(state -> state.missingByWriter(heads).isEmpty())
+                            .filter(state -> state.missingByWriter(lastMissing).isEmpty())
                             .isPresent();
         }
         return !missing.isEmpty()
@@ -101,7 +101,7 @@ public record ReplicationGap(Kind kind, GtidSet missing) {
         try {
             return Optional.of(new ReplicationGap(Kind.SKIPPED, GtidSet.parse(value.substring(TAG_PREFIX.length()))));
         } catch (GtidSyntaxException writtenByOperator) {
-            return Optional.of(unnamed());
+            return Optional.of(withUnknownTransactions());
         }
     }
 
@@ -114,7 +114,7 @@ public record ReplicationGap(Kind kind, GtidSet missing) {
     }
 
     /** A gap whose transactions are unknown, so only an operator can clear it. */
-    public static ReplicationGap unnamed() {
+    public static ReplicationGap withUnknownTransactions() {
         return new ReplicationGap(Kind.SKIPPED, MariaDbGtidSet.empty());
     }
 }

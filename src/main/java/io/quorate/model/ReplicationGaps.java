@@ -26,7 +26,7 @@ public final class ReplicationGaps {
 
     /** Returns the gap that the latest probes show, or else the gap that the replica's tag records. */
     public static Optional<ReplicationGap> of(Member replica, Topology topology) {
-        return worse(observed(replica, topology), tagged(replica));
+        return moreSevere(observed(replica, topology), tagged(replica));
     }
 
     /**
@@ -85,7 +85,7 @@ public final class ReplicationGaps {
                 .filter(gap -> replica.instance().filter(gap::isFilledOn).isEmpty());
     }
 
-    private static Optional<ReplicationGap> worse(Optional<ReplicationGap> seen, Optional<ReplicationGap> tagged) {
+    private static Optional<ReplicationGap> moreSevere(Optional<ReplicationGap> seen, Optional<ReplicationGap> tagged) {
         return seen.filter(gap -> gap.isPermanent() || tagged.isEmpty()).or(() -> tagged);
     }
 

@@ -117,7 +117,7 @@ public final class UserPattern {
     private static <T> T bounded(Supplier<T> search, T undecided) {
         try {
             return search.get();
-        } catch (BacktrackingRegex.DeadlineExceeded | StackOverflowError e) {
+        } catch (BacktrackingRegex.StepLimitExceeded | StackOverflowError e) {
             // The stack can overflow because Java's matcher recurses once per repetition of a group.
             return undecided;
         }

@@ -38,7 +38,7 @@ public final class ScopedGateways implements ServerGateways {
     }
 
     private static boolean isMultiSource(Member member) {
-        return member.observation().shared().isPresent();
+        return member.observation().multiSource().isPresent();
     }
 
     @Override

@@ -1,6 +1,6 @@
 package io.quorate.mysql;
 
-import io.quorate.model.WriteTrial;
+import io.quorate.model.WriteCheckResult;
 import java.time.Instant;
 
 /**
@@ -16,7 +16,7 @@ public interface WriteProbeConnection extends AutoCloseable {
      *
      * @param startedAt the current time, which is recorded in the result
      */
-    WriteTrial attempt(Instant startedAt);
+    WriteCheckResult attempt(Instant startedAt);
 
     /** Closes the connection and cancels a running attempt. */
     @Override

@@ -95,7 +95,7 @@ final class GatewayCalls {
     }
 
     /** How long the call has waited for the server's reply or for name resolution. */
-    Duration silence() {
+    Duration replyWaitTime() {
         return gateway.replyWaitTime()
                 .or(() -> runningSince.map(since -> Duration.between(since, clock.instant())))
                 .orElse(Duration.ZERO);

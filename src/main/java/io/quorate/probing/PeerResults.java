@@ -47,11 +47,11 @@ final class PeerResults {
         this.settings = settings;
     }
 
-    void demanded(Instant now) {
+    void recordOnDemandProbe(Instant now) {
         demandedAt = now;
     }
 
-    boolean isInDemand(Instant now) {
+    boolean wasRecentlyRequested(Instant now) {
         return now.isBefore(demandedAt.plus(LOCAL_ONLY_PERIOD));
     }
 
@@ -72,7 +72,7 @@ final class PeerResults {
     }
 
     Use useOf(Observation result, ProberState state, Instant now) {
-        if (state.isAwaited() || (state.isSource() && state.isFailing()) || isInDemand(now)) {
+        if (state.isAwaited() || (state.isSource() && state.isFailing()) || wasRecentlyRequested(now)) {
             return Use.IGNORE;
         }
         if (!result.isLastCheckValid()) {
@@ -123,7 +123,7 @@ final class PeerResults {
                 && !before.isSource()
                 && !before.isAwaited()
                 && before.waiting().isEmpty()
-                && !isInDemand(result.lastAttempted().orElseThrow())
+                && !wasRecentlyRequested(result.lastAttempted().orElseThrow())
                 && role(before) != ProbeSharing.Role.INDEPENDENT;
         return !awaitsSecondOpinion;
     }

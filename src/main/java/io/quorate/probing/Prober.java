@@ -228,7 +228,7 @@ public final class Prober extends AbstractBehavior<Prober.Command> {
         isDisconnected = false;
         repeats = ended.result().failure().isPresent()
                         || (before == Phase.PROBING
-                                && peers.isInDemand(ended.result().began()))
+                                && peers.wasRecentlyRequested(ended.result().began()))
                 ? repeats + 1
                 : 0;
         return before == Phase.PROBING ? onProbeEnded(ended.result()) : onPingEnded(ended.result());
@@ -285,7 +285,7 @@ public final class Prober extends AbstractBehavior<Prober.Command> {
     // ---- probes
 
     private Behavior<Command> onProbeNow(ProbeNow request) {
-        peers.demanded(services.clock().instant());
+        peers.recordOnDemandProbe(services.clock().instant());
         return requestProbe(request.replyTo());
     }
 
@@ -316,7 +316,7 @@ public final class Prober extends AbstractBehavior<Prober.Command> {
     private Behavior<Command> onProbeOverdue() {
         // A probe of a distant server takes many round trips, so the timeout applies to each reply and not to the whole
         // probe.
-        Duration remaining = settings().probeTimeout().minus(calls.silence());
+        Duration remaining = settings().probeTimeout().minus(calls.replyWaitTime());
         if (remaining.toMillis() > 0) {
             timers.startSingleTimer(ProbeOverdue.INSTANCE, remaining);
             return this;
@@ -411,7 +411,7 @@ public final class Prober extends AbstractBehavior<Prober.Command> {
             return Priority.IMMEDIATE;
         }
         boolean isRequested =
-                isDisconnected || peers.isInDemand(services.clock().instant());
+                isDisconnected || peers.wasRecentlyRequested(services.clock().instant());
         Priority requested = repeats < MAX_PROMPT_CALLS ? Priority.REQUESTED : Priority.REPEATED;
         boolean isSilent = Sources.hasTimedOut(state.observation());
         if (state.isSource()) {

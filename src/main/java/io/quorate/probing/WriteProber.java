@@ -1,7 +1,7 @@
 package io.quorate.probing;
 
 import io.quorate.model.InstanceKey;
-import io.quorate.model.WriteTrial;
+import io.quorate.model.WriteCheckResult;
 import io.quorate.mysql.WriteProbeConnection;
 import java.time.Duration;
 import java.time.Instant;
@@ -28,7 +28,7 @@ public final class WriteProber {
     private static final Duration WARNING_INTERVAL = Duration.ofMinutes(1);
 
     private final Function<InstanceKey, WriteProbeConnection> connections;
-    private final Consumer<WriteTrial> sink;
+    private final Consumer<WriteCheckResult> sink;
     private final Executor blocking;
     private final InstantSource clock;
     private final Map<InstanceKey, Writer> writers = new ConcurrentHashMap<>();
@@ -42,7 +42,7 @@ public final class WriteProber {
      */
     public WriteProber(
             Function<InstanceKey, WriteProbeConnection> connections,
-            Consumer<WriteTrial> sink,
+            Consumer<WriteCheckResult> sink,
             Executor blocking,
             InstantSource clock) {
         this.connections = connections;
@@ -94,19 +94,19 @@ public final class WriteProber {
         void end() {
             synchronized (this) {
                 hasEnded = true;
-                sink.accept(WriteTrial.notTried(key, clock.instant(), ""));
+                sink.accept(WriteCheckResult.notTried(key, clock.instant(), ""));
             }
             blocking.execute(connection::close);
         }
 
-        private synchronized void report(WriteTrial trial) {
+        private synchronized void report(WriteCheckResult trial) {
             if (hasEnded) {
                 return;
             }
             sink.accept(trial);
             Instant last = lastWarningAt;
             boolean isWarningDue = last == null || !trial.began().isBefore(last.plus(WARNING_INTERVAL));
-            if (trial.result() == WriteTrial.Result.NOT_TRIED && isWarningDue) {
+            if (trial.result() == WriteCheckResult.Result.NOT_TRIED && isWarningDue) {
                 lastWarningAt = trial.began();
                 LOG.warn("the write probe was inconclusive [instance={}] {}", key, trial.message());
             }

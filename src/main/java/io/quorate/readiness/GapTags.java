@@ -131,7 +131,7 @@ final class GapTags {
         Optional<ReplicationGap> tagged = ReplicationGap.tagged(member.annotations());
         if (tagged.isEmpty()) {
             boolean hasOtherReason = member.annotations().tags().containsKey(ReplicationGap.TAG);
-            return found.map(gap -> put(member, hasOtherReason ? ReplicationGap.unnamed() : gap));
+            return found.map(gap -> put(member, hasOtherReason ? ReplicationGap.withUnknownTransactions() : gap));
         }
         if (tagged.get().missing().isEmpty()) {
             return Optional.empty();
@@ -139,7 +139,7 @@ final class GapTags {
         if (topology.primary()
                 .flatMap(primary -> IncompleteData.filterBetween(member, primary, topology))
                 .isPresent()) {
-            return Optional.of(put(member, ReplicationGap.unnamed()));
+            return Optional.of(put(member, ReplicationGap.withUnknownTransactions()));
         }
         return tagged.filter(gap -> gap.isFilledOn(server))
                 .map(filled -> found.map(gap -> put(member, gap))

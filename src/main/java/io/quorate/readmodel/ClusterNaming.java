@@ -96,7 +96,7 @@ public record ClusterNaming(SortedMap<String, String> patterns) {
      * it may be the alias of any of its clusters.
      */
     private static boolean canNameCluster(Member member) {
-        return member.observation().shared().isEmpty() || member.depth() == 0;
+        return member.observation().multiSource().isEmpty() || member.depth() == 0;
     }
 
     private static String reportedAlias(Member member) {

@@ -39,7 +39,7 @@ final class ViewBuilder {
      * The clusters that contain each server. There can be several: a multi-source replica is in each of its sources'
      * clusters, and a server that moves is briefly in two.
      */
-    private final NameIndex<InstanceKey> holders = new NameIndex<>();
+    private final NameIndex<InstanceKey> clustersByServer = new NameIndex<>();
 
     /** By cluster name, the latest update that {@link #dropsRecordedPrimary}. */
     private final Map<String, Deferred> deferred = new TreeMap<>();
@@ -100,7 +100,7 @@ final class ViewBuilder {
     private boolean dropsRecordedPrimary(String name, LiveReadModel.Update update, ReplicatedState state) {
         for (InstanceKey key : keys(cluster(name))) {
             if (update.topology().member(key).isEmpty()
-                    && holders.of(key).size() == 1
+                    && clustersByServer.of(key).size() == 1
                     && !key.toString().equals(name)
                     && state.clusters().named(key.toString()).isPresent()
                     && state.fleet().known().contains(key)) {
@@ -141,7 +141,7 @@ final class ViewBuilder {
         }
         for (InstanceKey server : servers) {
             names.add(server.toString());
-            names.addAll(holders.of(server));
+            names.addAll(clustersByServer.of(server));
         }
         names.removeIf(name -> !clusters.containsKey(name));
         return names;
@@ -161,12 +161,12 @@ final class ViewBuilder {
             // The main ("home") cluster of a multi-source replica can change even though no cluster gains or loses a
             // server.
             after.ifPresent(view -> view.topology().members().stream()
-                    .filter(member -> member.observation().shared().isPresent())
+                    .filter(member -> member.observation().multiSource().isPresent())
                     .forEach(member -> locate(member.key())));
             return false;
         }
-        former.forEach(key -> holders.remove(key, name));
-        present.forEach(key -> holders.add(key, name));
+        former.forEach(key -> clustersByServer.remove(key, name));
+        present.forEach(key -> clustersByServer.add(key, name));
         former.forEach(this::locate);
         present.forEach(this::locate);
         return true;
@@ -185,7 +185,7 @@ final class ViewBuilder {
     private void locate(InstanceKey key) {
         Comparator<String> preferred =
                 Comparator.comparing((String name) -> isHome(name, key)).thenComparing(name -> seenIn(name, key));
-        clusterOf = holders.of(key).stream()
+        clusterOf = clustersByServer.of(key).stream()
                 .reduce((a, b) -> preferred.compare(b, a) < 0 ? a : b)
                 .map(name -> clusterOf.plus(key, name))
                 .orElseGet(() -> clusterOf.minus(key));

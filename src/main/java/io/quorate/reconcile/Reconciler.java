@@ -46,7 +46,7 @@ import org.slf4j.LoggerFactory;
 public final class Reconciler {
 
     /** How often to call {@link #tick}. */
-    public static final Duration EVERY = Duration.ofSeconds(1);
+    public static final Duration TICK_INTERVAL = Duration.ofSeconds(1);
 
     private static final Logger LOG = LoggerFactory.getLogger(Reconciler.class);
 
@@ -116,8 +116,8 @@ public final class Reconciler {
         }
         observations.put(seen.key(), seen);
         if (!log.leadership().isLeader()) {
-            statuses.follow();
-            Optional.ofNullable(schedules.get(seen.key())).ifPresent(RepairSchedule::follow);
+            statuses.resetAsFollower();
+            Optional.ofNullable(schedules.get(seen.key())).ifPresent(RepairSchedule::resetAsFollower);
             return;
         }
         statuses.migrate();
@@ -128,7 +128,7 @@ public final class Reconciler {
                 .forEach(status -> enqueue(status.key(), Trigger.PRIMARY_PROBE));
     }
 
-    /** Must be called at the interval {@link #EVERY}, on every node, by one thread at a time. */
+    /** Must be called at the interval {@link #TICK_INTERVAL}, on every node, by one thread at a time. */
     public void tick() {
         if (settings.isObserveOnly()) {
             return;

@@ -29,8 +29,8 @@ import org.slf4j.LoggerFactory;
 final class RepairActions {
 
     private static final Logger LOG = LoggerFactory.getLogger(RepairActions.class);
-    private static final Duration BETWEEN_FENCE_ATTEMPTS = Duration.ofMillis(200);
-    private static final Duration BETWEEN_TIMEOUT_RESTORES = Duration.ofSeconds(3);
+    private static final Duration FENCE_RETRY_INTERVAL = Duration.ofMillis(200);
+    private static final Duration RESTORE_RETRY_INTERVAL = Duration.ofSeconds(3);
 
     private final RecoveryServices services;
     private final ForcedReconnects reconnects;
@@ -77,7 +77,7 @@ final class RepairActions {
                     finish.replica(), finish.channel(), ended -> probeNow.accept(Set.of(ended.replica())));
         } else if (repair instanceof ServerRepair.RestoreNetTimeout restore) {
             restoreNetTimeout(restore.replica(), lease);
-            return BETWEEN_TIMEOUT_RESTORES;
+            return RESTORE_RETRY_INTERVAL;
         } else if (repair instanceof ServerRepair.EndIsolationFence end) {
             new IsolationAction(services, end, lease).run();
         } else if (repair instanceof ServerRepair.Repoint repoint) {
@@ -100,7 +100,7 @@ final class RepairActions {
      * its host a moment later. Does not block.
      */
     void retryFence(FenceAttempt attempt) {
-        services.tasks().schedule(BETWEEN_FENCE_ATTEMPTS, () -> {
+        services.tasks().schedule(FENCE_RETRY_INTERVAL, () -> {
             if (!isStopped && !attempt.run()) {
                 retryFence(attempt);
             }

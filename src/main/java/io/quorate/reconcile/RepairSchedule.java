@@ -106,7 +106,7 @@ final class RepairSchedule {
      * Resets the schedule while this node is not the leader. A follower does not evaluate the rules, so what it
      * remembers about the server would become outdated.
      */
-    synchronized void follow() {
+    synchronized void resetAsFollower() {
         due.clear();
         memory.forgetObserved();
     }

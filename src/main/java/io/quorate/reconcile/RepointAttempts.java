@@ -44,12 +44,12 @@ final class RepointAttempts {
 
     private static final Logger LOG = LoggerFactory.getLogger(RepointAttempts.class);
     private static final Duration REPLY_LIMIT = Duration.ofSeconds(10);
-    private static final int LONGEST_BACKOFF_SECONDS = 30;
+    private static final int MAX_BACKOFF_SECONDS = 30;
 
     /**
      * The limit on timeline entries about failed attempts, so that retries that last for days do not fill the timeline.
      */
-    private static final int MOST_NOTES = 10;
+    private static final int MAX_TIMELINE_ENTRIES = 10;
 
     private final RecoveryServices services;
     private final ServerStatus status;
@@ -222,12 +222,12 @@ final class RepointAttempts {
     }
 
     private void backOff() {
-        failures = Math.min(failures + 1, LONGEST_BACKOFF_SECONDS);
+        failures = Math.min(failures + 1, MAX_BACKOFF_SECONDS);
         pause = Duration.ofSeconds(failures);
     }
 
     private void note(String reason) {
-        if (noted.size() < MOST_NOTES && noted.add(reason)) {
+        if (noted.size() < MAX_TIMELINE_ENTRIES && noted.add(reason)) {
             journal.record(key + " is not repointed yet: " + reason);
         }
     }

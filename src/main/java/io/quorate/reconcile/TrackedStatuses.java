@@ -43,7 +43,7 @@ final class TrackedStatuses {
     /**
      * Called while this node is not the leader. Tells the probers to stop watching for the return of fenced servers.
      */
-    void follow() {
+    void resetAsFollower() {
         track(RecoveryHistory.EMPTY);
     }
 

@@ -29,7 +29,7 @@ public final class ClientAddress {
      * The client address for nodes: normally 127.0.0.2. It is 127.0.0.1 on a machine where the server's reverse DNS
      * lookup of 127.0.0.2 would hang and make every login fail.
      */
-    public static synchronized String ofNodes() {
+    public static synchronized String forNodes() {
         if (chosen == null) {
             chosen = reverseLookupAnswers() ? REMOTE : LOCAL;
         }

@@ -107,8 +107,10 @@ final class DataTemplate {
 
     /** Older versions, including Debian's 10.11, name these scripts {@code mysql_*} instead of {@code mariadb_*}. */
     private static Path script(Installation installation, String name) {
-        Path file = installation.share().resolve(name + ".sql");
-        return Files.exists(file) ? file : installation.share().resolve(name.replace("mariadb_", "mysql_") + ".sql");
+        Path file = installation.shareFolder().resolve(name + ".sql");
+        return Files.exists(file)
+                ? file
+                : installation.shareFolder().resolve(name.replace("mariadb_", "mysql_") + ".sql");
     }
 
     private static void addAccounts(Installation installation, ServerOptions options, Path scratch) throws IOException {

@@ -13,7 +13,7 @@ import java.util.Optional;
  * @param server the server's executable
  * @param loader arguments to put before the executable, such as its own dynamic loader; often empty
  * @param libraries folder for {@code LD_LIBRARY_PATH}, if the system lacks some libraries
- * @param share folder with the error messages and, for MariaDB, the scripts of the system tables
+ * @param shareFolder folder with the error messages and, for MariaDB, the scripts of the system tables
  */
 record Installation(
         ServerDistribution distribution,
@@ -22,7 +22,7 @@ record Installation(
         Path server,
         List<String> loader,
         Optional<Path> libraries,
-        Path share) {
+        Path shareFolder) {
 
     Installation {
         loader = List.copyOf(loader);
@@ -44,6 +44,6 @@ record Installation(
     }
 
     Installation withLibraries(Path folder) {
-        return new Installation(distribution, version, baseFolder, server, loader, Optional.of(folder), share);
+        return new Installation(distribution, version, baseFolder, server, loader, Optional.of(folder), shareFolder);
     }
 }

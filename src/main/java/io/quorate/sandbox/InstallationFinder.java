@@ -108,7 +108,7 @@ final class InstallationFinder {
                 found.server(),
                 found.loader(),
                 found.libraries(),
-                found.share());
+                found.shareFolder());
     }
 
     static Map<String, String> environment(Installation installation) {

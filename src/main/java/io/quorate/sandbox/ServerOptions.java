@@ -61,8 +61,8 @@ final class ServerOptions {
                 "--no-defaults",
                 "--basedir=" + installation.baseFolder(),
                 "--datadir=" + folder.resolve("data"),
-                "--lc-messages-dir=" + installation.share(),
-                "--character-sets-dir=" + installation.share().resolve("charsets"),
+                "--lc-messages-dir=" + installation.shareFolder(),
+                "--character-sets-dir=" + installation.shareFolder().resolve("charsets"),
                 "--socket=" + folder.resolve("s"),
                 // Give each server its own tmpdir. A starting server deletes all temporary tables there, which would
                 // crash a MariaDB that shares the directory.

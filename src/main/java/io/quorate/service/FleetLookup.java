@@ -44,7 +44,7 @@ public record FleetLookup(Ports ports, int defaultPort) {
     }
 
     /** Parses {@code host[:port]} without resolving it. */
-    public InstanceKey literal(String parameter, String text) {
+    public InstanceKey parseKey(String parameter, String text) {
         return InstanceKey.parse(text, defaultPort)
                 .filter(key -> key.isValid() && key.port() <= 65_535)
                 .orElseThrow(() -> Rejected.parameter(parameter, text, "host:port"));
@@ -55,7 +55,7 @@ public record FleetLookup(Ports ports, int defaultPort) {
     }
 
     public CompletionStage<InstanceKey> key(String parameter, String text) {
-        return resolve(literal(parameter, text), true);
+        return resolve(parseKey(parameter, text), true);
     }
 
     public CompletionStage<Optional<InstanceKey>> optionalKey(String parameter, Optional<String> text) {
@@ -111,7 +111,7 @@ public record FleetLookup(Ports ports, int defaultPort) {
     }
 
     /** The planners' input for the clusters of these servers, as last probed. */
-    public PlanContext situation(InstanceKey... keys) {
+    public PlanContext planContext(InstanceKey... keys) {
         List<Topology> clusters = ClusterScope.clustersOf(
                 List.of(keys), key -> view().clusterOf(key).map(ClusterView::topology));
         return new PlanContext(

@@ -357,7 +357,7 @@ public sealed interface RecoveryChange extends Change {
         public Transition applyTo(ReplicatedState state) {
             RecoveryHistory history = state.recoveries();
             return history.servers()
-                    .after(uid, history.recovery(uid), key, event, at)
+                    .withEvent(uid, history.recovery(uid), key, event, at)
                     .map(history::with)
                     .map(next ->
                             Transition.done(state.with(message.isEmpty() ? next : next.withStep(uid, at, message))))

@@ -137,7 +137,7 @@ public record ServerStatuses(SortedMap<InstanceKey, ServerStatus> byKey) {
      *
      * @param recovery the recovery with this uid; empty once it has been purged
      */
-    Optional<ServerStatuses> after(
+    Optional<ServerStatuses> withEvent(
             String uid, Optional<RecoveryRecord> recovery, InstanceKey key, Event event, Instant at) {
         return setBy(uid, key)
                 .or(() -> recovery.flatMap(known -> initialStatus(known, key, event, at)))

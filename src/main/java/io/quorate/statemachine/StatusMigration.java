@@ -28,7 +28,7 @@ import java.util.stream.Stream;
  */
 public final class StatusMigration {
 
-    private static final String HALF_PROMOTED =
+    private static final String CANDIDATE_FENCED =
             " fell silent while it was being promoted, and may take writes: it is fenced, too";
     private static final String OFFLINE_MODE = ": turn away all clients but administrators";
     private static final String CAME_BACK = " came back";
@@ -47,12 +47,12 @@ public final class StatusMigration {
      * recognizes.
      */
     public static RecordSteps asSteps(SetServerStatus change) {
-        boolean isSilent = change.message().isEmpty();
+        boolean hasNoMessage = change.message().isEmpty();
         String forFirstRelease = switch (change.event()) {
             case OFFLINE_MODE -> OFFLINE_MODE;
-            case FENCE -> isSilent ? "" : HALF_PROMOTED;
-            case REJOINED, RELEASED -> isSilent ? "" : CAME_BACK;
-            case REJOIN_REFUSED -> isSilent ? "" : REJOIN_REFUSED;
+            case FENCE -> hasNoMessage ? "" : CANDIDATE_FENCED;
+            case REJOINED, RELEASED -> hasNoMessage ? "" : CAME_BACK;
+            case REJOIN_REFUSED -> hasNoMessage ? "" : REJOIN_REFUSED;
             case FENCED, REPOINT_PENDING, LOST -> "";
         };
         return new RecordSteps(
@@ -98,7 +98,7 @@ public final class StatusMigration {
     }
 
     private void read(RecoveryRecord recovery, InstanceKey key, String text, Instant at) {
-        if (text.equals(HALF_PROMOTED)) {
+        if (text.equals(CANDIDATE_FENCED)) {
             fenceCandidate(recovery, key, at, true);
         } else if (text.startsWith(CAME_BACK)) {
             update(
@@ -140,7 +140,7 @@ public final class StatusMigration {
     }
 
     private void apply(RecoveryRecord recovery, InstanceKey key, Event event, Instant at) {
-        statuses = statuses.after(recovery.uid(), Optional.of(recovery), key, event, at)
+        statuses = statuses.withEvent(recovery.uid(), Optional.of(recovery), key, event, at)
                 .orElse(statuses);
     }
 

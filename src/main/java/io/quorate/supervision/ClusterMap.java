@@ -57,7 +57,7 @@ final class ClusterMap {
      *
      * @return the sources that were unknown until now
      */
-    Set<InstanceKey> placeAlso(InstanceKey key, Set<InstanceKey> sources) {
+    Set<InstanceKey> setOtherSources(InstanceKey key, Set<InstanceKey> sources) {
         if (otherSourcesOf(key).equals(sources)) {
             return Set.of();
         }
@@ -109,7 +109,7 @@ final class ClusterMap {
      */
     Set<InstanceKey> remove(InstanceKey key) {
         unlink(key);
-        placeAlso(key, Set.of());
+        setOtherSources(key, Set.of());
         if (isSource(key)) {
             return rename(key);
         }

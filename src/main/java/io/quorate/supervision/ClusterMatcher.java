@@ -68,7 +68,7 @@ public final class ClusterMatcher {
      *     becomes unreachable
      * @param reachable the members whose last probe succeeded
      * @param wasReplaced whether a failover replaced the top server, and that server has not rejoined since
-     * @param shared the multi-source replicas, which are in several clusters and so do not identify this cluster
+     * @param multiSourceReplicas the multi-source replicas, which are in several clusters and so do not identify this cluster
      */
     public record Observed(
             String name,
@@ -78,7 +78,7 @@ public final class ClusterMatcher {
             Set<InstanceKey> members,
             Set<InstanceKey> reachable,
             boolean wasReplaced,
-            Set<InstanceKey> shared) {
+            Set<InstanceKey> multiSourceReplicas) {
 
         /** Creates a topology that has no multi-source replicas. */
         public Observed(
@@ -216,7 +216,7 @@ public final class ClusterMatcher {
         Map<InstanceKey, String> locations = new HashMap<>();
         seen.values()
                 .forEach(cluster -> cluster.reachable().stream()
-                        .filter(key -> !cluster.shared().contains(key)
+                        .filter(key -> !cluster.multiSourceReplicas().contains(key)
                                 || key.toString().equals(cluster.name()))
                         .forEach(key -> locations.put(key, cluster.name())));
         return locations;
@@ -366,7 +366,7 @@ public final class ClusterMatcher {
             }
             return others.stream()
                     .filter(all::contains)
-                    .allMatch(key -> cluster.shared().contains(key)
+                    .allMatch(key -> cluster.multiSourceReplicas().contains(key)
                             && !key.toString().equals(cluster.name())
                             && registry.named(key.toString()).isEmpty());
         }

@@ -39,7 +39,7 @@ final class ClusterRouter {
     /**
      * The multi-source replicas. Each of their clusters receives its own view of a probe instead of the whole probe.
      */
-    private final Set<InstanceKey> shared = new HashSet<>();
+    private final Set<InstanceKey> multiSourceReplicas = new HashSet<>();
 
     private final Set<InstanceKey> pinged = new HashSet<>();
 
@@ -61,7 +61,7 @@ final class ClusterRouter {
      */
     Optional<Observation> viewInClusterOf(InstanceKey key, InstanceKey other) {
         return clusters.clusterOf(other)
-                .filter(name -> shared.contains(key))
+                .filter(name -> multiSourceReplicas.contains(key))
                 .flatMap(name -> Optional.ofNullable(observations.get(key))
                         .map(latest ->
                                 views.views(latest, clusters, observations).get(name)));
@@ -103,12 +103,12 @@ final class ClusterRouter {
         Set<InstanceKey> formerOtherSources = clusters.otherSourcesOf(key);
         MultiSourceViews.Links links = views.links(observation);
         if (links.isShared()) {
-            shared.add(key);
+            multiSourceReplicas.add(key);
         } else {
-            shared.remove(key);
+            multiSourceReplicas.remove(key);
         }
         Set<InstanceKey> moved = clusters.place(key, links.above());
-        clusters.placeAlso(key, links.others()).forEach(this::send);
+        clusters.setOtherSources(key, links.others()).forEach(this::send);
         moved.stream().filter(other -> !other.equals(key)).forEach(this::send);
         send(key, onPublished);
         formerSource.ifPresent(this::release);
@@ -120,7 +120,7 @@ final class ClusterRouter {
     /** The server is no longer monitored. It stays in its cluster while other servers replicate from it. */
     void remove(InstanceKey key) {
         observations.remove(key);
-        shared.remove(key);
+        multiSourceReplicas.remove(key);
         Set<InstanceKey> formerOtherSources = clusters.otherSourcesOf(key);
         Optional<InstanceKey> formerSource = clusters.sourceOf(key);
         Set<InstanceKey> moved = clusters.remove(key);
@@ -173,7 +173,7 @@ final class ClusterRouter {
         String home = clusters.clusterOf(key).orElseThrow();
         Observation latest = observations.getOrDefault(key, Observation.unprobed(key));
         Map<String, Observation> byCluster =
-                shared.contains(key) ? views.views(latest, clusters, observations) : Map.of(home, latest);
+                multiSourceReplicas.contains(key) ? views.views(latest, clusters, observations) : Map.of(home, latest);
         leaveAllExcept(key, byCluster.keySet());
         byCluster.forEach((cluster, view) ->
                 supervisorOf(cluster).observe(view, cluster.equals(home) ? onPublished : Optional.empty()));

@@ -102,16 +102,16 @@ final class DiscoveryProposer {
     }
 
     /** Whether the server is excluded by its replication user, which only a probe of the server reveals. */
-    boolean refuses(Observation observation) {
+    boolean isExcludedByUser(Observation observation) {
         return observation
                 .instance()
                 .flatMap(Instance::channel)
-                .map(channel -> settings.get().refusesAccount(channel.user()))
+                .map(channel -> settings.get().ignoresUser(channel.user()))
                 .orElse(false);
     }
 
-    /** Forgets a server that {@link #refuses} excludes. */
-    void dismiss(InstanceKey key) {
+    /** Forgets a server that {@link #isExcludedByUser} excludes. */
+    void forgetExcluded(InstanceKey key) {
         if (log.leadership().isLeader() && proposed.add(key)) {
             if (settings.get().logsSkipped() && logged.add(key)) {
                 LOG.info(

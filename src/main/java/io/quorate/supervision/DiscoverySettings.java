@@ -35,18 +35,18 @@ public record DiscoverySettings(
         return matches(ignored, key);
     }
 
-    boolean follows(InstanceKey source) {
+    boolean allowsSource(InstanceKey source) {
         return source.isValid() && !matches(ignored, source) && !matches(ignoredSources, source);
     }
 
-    boolean descendsTo(InstanceKey replica) {
+    boolean allowsReplica(InstanceKey replica) {
         return replica.isValid() && !matches(ignored, replica) && !matches(ignoredReplicas, replica);
     }
 
     /**
      * Whether a replica with this replication user is excluded from monitoring. False if the user is unknown (empty).
      */
-    boolean refusesAccount(String user) {
+    boolean ignoresUser(String user) {
         return !user.isEmpty() && ignoredAccounts.stream().anyMatch(p -> p.isFoundIn(user));
     }
 

@@ -60,19 +60,23 @@ final class ErrantCheck {
         Optional<Suspect> before = Optional.ofNullable(suspects.remove(channel));
         Optional<Observation> source =
                 probe.instance().flatMap(Instance::upstream).map(known::get);
-        Optional<GtidSet> own = executed(probe);
-        Optional<GtidSet> theirs = source.flatMap(ErrantCheck::executed);
-        if (own.isEmpty() || theirs.isEmpty()) {
+        Optional<GtidSet> replicaGtids = executed(probe);
+        Optional<GtidSet> sourceGtids = source.flatMap(ErrantCheck::executed);
+        if (replicaGtids.isEmpty() || sourceGtids.isEmpty()) {
             return probe;
         }
         Instance instance = probe.instance().orElseThrow();
         Lineage lineage = lineage(instance, known, recoveries);
-        Optional<GtidSet> errant = ErrantGtids.of(own.get(), theirs.get(), lineage);
+        Optional<GtidSet> errant = ErrantGtids.of(replicaGtids.get(), sourceGtids.get(), lineage);
         if (errant.filter(set -> !set.isEmpty()).isPresent()) {
             Suspect suspect = advance(before, probe, source.orElseThrow());
             suspects.put(channel, suspect);
             errant = ErrantGtids.confirmed(
-                    own.get(), theirs.get(), lineage, localWriters(instance, known, recoveries), suspect.verified());
+                    replicaGtids.get(),
+                    sourceGtids.get(),
+                    lineage,
+                    localWriters(instance, known, recoveries),
+                    suspect.verified());
         }
         return errant.map(set ->
                         probe.withInstance(instance.withGtid(instance.gtid().withErrant(set))))

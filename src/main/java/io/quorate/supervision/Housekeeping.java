@@ -33,7 +33,7 @@ public record Housekeeping(Duration forgetAfter, Duration candidateExpiry, Durat
     /** The changes to propose now. */
     List<Change> due(ReplicatedState state, Map<InstanceKey, Observation> observations, Instant now) {
         List<Change> due = new ArrayList<>();
-        forgotten(state, observations, now).ifPresent(due::add);
+        forgetUnreachable(state, observations, now).ifPresent(due::add);
         expired(state, now).ifPresent(due::add);
         state.notes().downtimes().values().stream()
                 .filter(downtime -> isReplicatingAgain(downtime, observations, now))
@@ -47,7 +47,8 @@ public record Housekeeping(Duration forgetAfter, Duration candidateExpiry, Durat
      * probe and not from the last successful probe, because after a restart of this node the latter comes from a stored
      * record and may be old.
      */
-    private Optional<Change> forgotten(ReplicatedState state, Map<InstanceKey, Observation> observations, Instant now) {
+    private Optional<Change> forgetUnreachable(
+            ReplicatedState state, Map<InstanceKey, Observation> observations, Instant now) {
         List<InstanceKey> unseen = observations.values().stream()
                 .filter(o -> !state.recoveries().servers().isFenced(o.key()))
                 .filter(o -> o.lastSeen()

@@ -123,7 +123,7 @@ public final class LastKnownTopology {
         }
         Instance server = seen.instance().orElseThrow();
         boolean isRestored =
-                PrimaryRole.parse(tag).filter(role -> role.isHeldBy(server)).isPresent();
+                PrimaryRole.parse(tag).filter(role -> role.isRestoredOn(server)).isPresent();
         if (isFenced || server.isReplica() || (isRestored && !isOutdated)) {
             log.propose(new MetadataChange.DeleteTag(key, PrimaryRole.TAG));
         }

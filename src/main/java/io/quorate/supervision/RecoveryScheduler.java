@@ -290,7 +290,7 @@ final class RecoveryScheduler {
     Optional<String> recover(RecoverCommand command, Diagnosis diagnosis, Topology topology) {
         InstanceKey key = diagnosis.key();
         Optional<RecoveryKind> kind = diagnosis.code().recovery();
-        Optional<String> obstacle = kind.flatMap(k -> runner.makeWay(key, topology.name(), k));
+        Optional<String> obstacle = kind.flatMap(k -> runner.cancelAndFindObstacle(key, topology.name(), k));
         if (obstacle.isPresent()) {
             return obstacle;
         }

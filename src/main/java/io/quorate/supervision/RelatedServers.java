@@ -17,11 +17,11 @@ final class RelatedServers {
         NavigableSet<InstanceKey> found = new TreeSet<>();
         instance.channels().stream()
                 .map(channel -> channel.source())
-                .filter(settings::follows)
+                .filter(settings::allowsSource)
                 .forEach(found::add);
-        instance.replicas().stream().filter(settings::descendsTo).forEach(found::add);
+        instance.replicas().stream().filter(settings::allowsReplica).forEach(found::add);
         instance.group().map(GroupMembership::members).orElse(List.of()).stream()
-                .filter(settings::descendsTo)
+                .filter(settings::allowsReplica)
                 .forEach(found::add);
         return found;
     }

@@ -3,7 +3,7 @@ package io.quorate.supervision;
 import io.quorate.model.InstanceKey;
 import io.quorate.model.Observation;
 import io.quorate.model.RecoveryRecord;
-import io.quorate.model.WriteTrial;
+import io.quorate.model.WriteCheckResult;
 import java.util.Optional;
 import java.util.function.Consumer;
 
@@ -13,7 +13,7 @@ interface SupervisedCluster {
     /** @param onPublished receives the observation once the read model shows it */
     void observe(Observation observation, Optional<Consumer<Observation>> onPublished);
 
-    void observeWrite(WriteTrial trial);
+    void observeWrite(WriteCheckResult trial);
 
     /** The server no longer belongs to the cluster. */
     void remove(InstanceKey server);

@@ -16,7 +16,7 @@ import io.quorate.model.Observation;
 import io.quorate.model.ProbeFailure;
 import io.quorate.model.RecoveryRecord;
 import io.quorate.model.Topology;
-import io.quorate.model.WriteTrial;
+import io.quorate.model.WriteCheckResult;
 import io.quorate.statemachine.ReplicatedState;
 import io.quorate.supervision.peers.ClusterVotes;
 import java.time.Duration;
@@ -122,7 +122,7 @@ final class Supervisor implements SupervisedCluster {
     }
 
     @Override
-    public void observeWrite(WriteTrial trial) {
+    public void observeWrite(WriteCheckResult trial) {
         mailbox.execute(() -> {
             AnalysisMemory before = memory;
             memory = memory.after(trial);

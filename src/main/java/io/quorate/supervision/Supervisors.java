@@ -7,7 +7,7 @@ import io.quorate.model.InstanceKey;
 import io.quorate.model.Observation;
 import io.quorate.model.RecoveryRecord;
 import io.quorate.model.ServerStatus;
-import io.quorate.model.WriteTrial;
+import io.quorate.model.WriteCheckResult;
 import io.quorate.probing.Probers;
 import io.quorate.recovery.run.RecoveryOutcome;
 import io.quorate.recovery.run.control.InterruptedRecoveries;
@@ -132,7 +132,7 @@ public final class Supervisors {
     }
 
     /** Takes the result of a write probe. */
-    public void observeWrite(WriteTrial trial) {
+    public void observeWrite(WriteCheckResult trial) {
         mailbox.execute(() -> router.supervisorOf(trial.key()).ifPresent(supervisor -> supervisor.observeWrite(trial)));
     }
 
@@ -152,8 +152,8 @@ public final class Supervisors {
             proposer.rename(key, ownName.get());
             return;
         }
-        if (proposer.refuses(observation)) {
-            proposer.dismiss(key);
+        if (proposer.isExcludedByUser(observation)) {
+            proposer.forgetExcluded(key);
             onPublished.ifPresent(reply -> reply.accept(Observation.unprobed(key)));
             return;
         }
@@ -225,7 +225,7 @@ public final class Supervisors {
             reply.accept(observation);
             return;
         }
-        if (proposer.refuses(observation)) {
+        if (proposer.isExcludedByUser(observation)) {
             probers.watch(watched);
             reply.accept(Observation.unprobed(observation.key()));
             return;

@@ -7,7 +7,7 @@ import io.quorate.model.Member;
 import io.quorate.model.Topologies;
 import io.quorate.model.Topology;
 import io.quorate.model.UserPattern;
-import io.quorate.model.WriteTrial;
+import io.quorate.model.WriteCheckResult;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
@@ -154,8 +154,8 @@ public record Scenario(
             Instant began = Topologies.NOW.minusSeconds(5L * i);
             after = after.after(
                     settings.contains("somebody-locks")
-                            ? WriteTrial.failed(primary, began, "Waiting for global read lock")
-                            : WriteTrial.unable(primary, began, "Waiting for disk space"));
+                            ? WriteCheckResult.failed(primary, began, "Waiting for global read lock")
+                            : WriteCheckResult.unable(primary, began, "Waiting for disk space"));
         }
         return after;
     }

@@ -40,7 +40,7 @@ public final class LocalNode implements AutoCloseable {
         settings.put("ListenAddress", "127.0.0.1:0");
         settings.put("MySQLTopologyUser", "quorate");
         settings.put("MySQLTopologyPassword", "quorate");
-        settings.put("MySQLTopologyBindAddress", ClientAddress.ofNodes());
+        settings.put("MySQLTopologyBindAddress", ClientAddress.forNodes());
         settings.put("MySQLHostnameResolveMethod", "none");
         settings.put("RecoverMasterClusterFilters", List.of("*"));
         settings.putAll(overrides);

@@ -150,7 +150,7 @@ class ObserveOnlyIT {
                     .hasMessageContaining("ObserveOnly");
         }
         replica.execute("SET GLOBAL read_only = 0");
-        fixture.awaitProbeRounds((int) PseudoGtidInjector.EVERY.toSeconds());
+        fixture.awaitProbeRounds((int) PseudoGtidInjector.INJECTION_INTERVAL.toSeconds());
         replica.execute("SET GLOBAL read_only = 1");
     }
 

@@ -2,7 +2,7 @@ package io.quorate.bench;
 
 import io.quorate.sandbox.Sandbox;
 import io.quorate.sandbox.ServerDistribution;
-import io.quorate.story.ManyFailures;
+import io.quorate.soak.ManyFailures;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;

@@ -2,7 +2,7 @@ package io.quorate.bench;
 
 import io.quorate.sandbox.Sandbox;
 import io.quorate.sandbox.ServerDistribution;
-import io.quorate.story.Soak;
+import io.quorate.soak.Soak;
 import java.util.Arrays;
 
 /**

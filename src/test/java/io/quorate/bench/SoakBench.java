@@ -2,10 +2,10 @@ package io.quorate.bench;
 
 import io.quorate.sandbox.Sandbox;
 import io.quorate.sandbox.ServerDistribution;
-import io.quorate.story.Soak;
-import io.quorate.story.Soak.Extra;
-import io.quorate.story.Soak.Programme;
-import io.quorate.story.Soak.Round;
+import io.quorate.soak.Soak;
+import io.quorate.soak.Soak.Extra;
+import io.quorate.soak.Soak.Programme;
+import io.quorate.soak.Soak.Round;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;

@@ -3,7 +3,7 @@ package io.quorate.cluster;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.sandbox.Sandbox;
-import io.quorate.story.NodeSoakServers;
+import io.quorate.soak.NodeSoakServers;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;

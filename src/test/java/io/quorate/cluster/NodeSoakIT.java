@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.quorate.cluster.NodeSoak.Round;
 import io.quorate.cluster.NodeSoak.SoakOptions;
 import io.quorate.sandbox.TestServers;
-import io.quorate.story.NodeSoakServers;
+import io.quorate.soak.NodeSoakServers;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;

@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.quorate.cluster.NodeRoundPlan.Injection;
 import io.quorate.sandbox.SandboxServer;
-import io.quorate.story.NodeSoakServers;
+import io.quorate.soak.NodeSoakServers;
 import java.time.Duration;
 import java.time.LocalTime;
 import java.time.ZoneId;

@@ -36,7 +36,7 @@ class SharedBackendIT {
         String gate = "touch " + begun + "; for i in $(seq 300); do [ -e " + open + " ] && exit 0; sleep 0.1; done";
         NodeOptions options = NodeOptions.classes()
                 .with("MySQLHostnameResolveMethod", "\"none\"")
-                .with("MySQLTopologyBindAddress", NodeFile.text(ClientAddress.ofNodes()))
+                .with("MySQLTopologyBindAddress", NodeFile.text(ClientAddress.forNodes()))
                 .with("PreFailoverProcesses", NodeFile.list(List.of(gate)));
         try (SandboxServer backend = SharedNodes.durableServer();
                 SandboxTopology topology = TestServers.topology(ServerDistribution.MYSQL_8_0)

@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
-import io.quorate.hooks.HookSettings.Confidential;
+import io.quorate.hooks.HookSettings.ConfiguredSecrets;
 import io.quorate.model.BinlogCoordinates;
 import io.quorate.model.RecoveryRecord;
 import io.quorate.recovery.run.control.PostHooks;
@@ -232,9 +232,10 @@ class HookOptionsTest {
     }
 
     static HookSettings settings(Map<HookPoint, List<HookDefinition>> definitions, List<String> secrets) {
-        return HookSettings.ofDefinitions(definitions, "bash", TIMEOUT, new Confidential(Set.of(), secrets), file -> {
-            throw new AssertionError("nobody named authorities");
-        });
+        return HookSettings.ofDefinitions(
+                definitions, "bash", TIMEOUT, new ConfiguredSecrets(Set.of(), secrets), file -> {
+                    throw new AssertionError("nobody named authorities");
+                });
     }
 
     private HookResult run(HookPoint point, HookValues values, HookDefinition... definitions) {

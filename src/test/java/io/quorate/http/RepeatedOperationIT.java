@@ -90,7 +90,7 @@ class RepeatedOperationIT {
                 new ThreadTasks(blocking, InstantSource.fixed(Topologies.NOW)));
         Operations operations = new Operations(services);
         system.getWhenTerminated().thenRun(operations::close);
-        return new OperatorOperations(operations, services.rules(), OperationCommands.NONE.queries());
+        return new OperatorOperations(operations, services.policySupplier(), OperationCommands.NONE.queries());
     }
 
     private static CompletableFuture<HttpResponse<String>> post(Member member, String path) {

@@ -199,13 +199,13 @@ final class ServerSketch {
                 semiSync(),
                 group.isEmpty() ? Optional.empty() : Optional.of(membership(all)),
                 replicasIn(all),
-                new Place(dataCenter, region, environment),
+                new ServerLocation(dataCenter, region, environment),
                 ownRule,
                 clusterAlias,
                 clusterDomain,
                 pseudoGtid,
                 credentials,
-                new Hindrances(refusesClients, waitsFor).withMissingPrivileges(missingPrivileges),
+                new ServerImpairments(refusesClients, waitsFor).withMissingPrivileges(missingPrivileges),
                 new ScheduledEvents(ScheduledEvents.Scheduler.ON, eventAccess, events),
                 new ServerSettings(settings, persisted));
     }

@@ -107,16 +107,16 @@ final class TopologyPrinter {
         add(words, !log.logsReplicaUpdates(), "no-log-updates");
         add(words, !log.format().equals("ROW"), "format=" + log.format());
         coordinates("binlog", log.coordinates(), words);
-        Place place = instance.place();
-        add(words, !place.dataCenter().isEmpty(), "dc=" + place.dataCenter());
-        add(words, !place.region().isEmpty(), "region=" + place.region());
-        add(words, !place.environment().isEmpty(), "env=" + place.environment());
+        ServerLocation serverLocation = instance.place();
+        add(words, !serverLocation.dataCenter().isEmpty(), "dc=" + serverLocation.dataCenter());
+        add(words, !serverLocation.region().isEmpty(), "region=" + serverLocation.region());
+        add(words, !serverLocation.environment().isEmpty(), "env=" + serverLocation.environment());
         instance.promotionRule().ifPresent(rule -> words.add("own-rule=" + rule.apiName()));
         add(words, instance.usesPseudoGtid(), "pseudo-gtid");
         add(words, !instance.replicationCredentialsAvailable(), "no-credentials");
-        Hindrances hindrances = instance.hindrances();
-        add(words, hindrances.refusesClients(), "refuses-clients");
-        add(words, !hindrances.appliersWaitFor().isEmpty(), "waits-for=" + hindrances.appliersWaitFor());
+        ServerImpairments serverImpairments = instance.hindrances();
+        add(words, serverImpairments.refusesClients(), "refuses-clients");
+        add(words, !serverImpairments.appliersWaitFor().isEmpty(), "waits-for=" + serverImpairments.appliersWaitFor());
     }
 
     private static void coordinates(String word, BinlogCoordinates at, List<String> words) {

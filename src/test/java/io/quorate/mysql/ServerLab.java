@@ -31,7 +31,7 @@ public final class ServerLab implements AutoCloseable {
     public static MySqlSettings settings() {
         MySqlSettings.Names names = MySqlSettings.Names.DEFAULT;
         return MySqlSettings.withAccount(USER, Secret.of(PASSWORD))
-                .boundTo(ClientAddress.ofNodes())
+                .boundTo(ClientAddress.forNodes())
                 .with(new MySqlSettings.Names(
                         names.resolve(),
                         MySqlSettings.Names.OwnName.AS_CONNECTED,

@@ -6,7 +6,7 @@ import static org.assertj.core.api.Assertions.catchThrowableOfType;
 import io.quorate.model.Instance;
 import io.quorate.model.ProbeFailure;
 import io.quorate.model.Secret;
-import io.quorate.model.WriteTrial;
+import io.quorate.model.WriteCheckResult;
 import io.quorate.mysql.jdbc.JdbcServerGateways;
 import io.quorate.mysql.sql.ServerException;
 import io.quorate.sandbox.SandboxServer;
@@ -70,7 +70,7 @@ class SessionSetupIT {
                             ServerLab.settings(), InstantSource.system())
                     .forWriteProbe(
                             primary.key(), WriteProbeTable.parse("probe.writes").orElseThrow(), TIMEOUT)) {
-                assertThat(probeConnection.attempt(Instant.now()).result()).isEqualTo(WriteTrial.Result.WRITTEN);
+                assertThat(probeConnection.attempt(Instant.now()).result()).isEqualTo(WriteCheckResult.Result.WRITTEN);
             }
             primary.execute("SET GLOBAL sql_select_limit = 0", "SET GLOBAL init_connect = DEFAULT");
             assertThat(probe(primary, ServerLab.settings()).replicas()).isEqualTo(stockPrimary.replicas());

@@ -2,8 +2,8 @@ package io.quorate.mysql;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.quorate.model.WriteTrial;
-import io.quorate.model.WriteTrial.Result;
+import io.quorate.model.WriteCheckResult;
+import io.quorate.model.WriteCheckResult.Result;
 import io.quorate.mysql.jdbc.JdbcServerGateways;
 import io.quorate.sandbox.SandboxServer;
 import io.quorate.sandbox.SandboxTopology;
@@ -73,7 +73,7 @@ class WriteProbeConnectionIT {
 
             server.execute("SET GLOBAL read_only = 1");
             String before = written(server);
-            WriteTrial readOnlyTrial = Awaitility.await()
+            WriteCheckResult readOnlyTrial = Awaitility.await()
                     .atMost(TIMEOUT)
                     .until(() -> probeConnection.attempt(Instant.now()), trial -> trial.result() != Result.FAILED);
             assertThat(readOnlyTrial.result()).as(readOnlyTrial.message()).isEqualTo(Result.NOT_TRIED);

@@ -3,15 +3,15 @@ package io.quorate.probing;
 import io.quorate.model.BinaryLog;
 import io.quorate.model.BinlogCoordinates;
 import io.quorate.model.GtidState;
-import io.quorate.model.Hindrances;
 import io.quorate.model.Instance;
 import io.quorate.model.InstanceKey;
-import io.quorate.model.Place;
 import io.quorate.model.ProbeFailure;
 import io.quorate.model.ReplicationLag;
 import io.quorate.model.ScheduledEvents;
 import io.quorate.model.SemiSync;
 import io.quorate.model.SemiSyncSettings;
+import io.quorate.model.ServerImpairments;
+import io.quorate.model.ServerLocation;
 import io.quorate.model.ServerSettings;
 import io.quorate.model.ServerVersion;
 import io.quorate.model.gtid.GtidSet;
@@ -104,13 +104,13 @@ final class ScriptedGateway implements ServerGateway {
                 SemiSync.NONE,
                 Optional.empty(),
                 new TreeSet<>(),
-                Place.UNKNOWN,
+                ServerLocation.UNKNOWN,
                 Optional.empty(),
                 "",
                 "",
                 false,
                 false,
-                Hindrances.NONE,
+                ServerImpairments.NONE,
                 ScheduledEvents.NONE,
                 ServerSettings.NONE);
     }

@@ -3,7 +3,7 @@ package io.quorate.probing;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.model.InstanceKey;
-import io.quorate.model.WriteTrial;
+import io.quorate.model.WriteCheckResult;
 import io.quorate.mysql.WriteProbeConnection;
 import java.time.Instant;
 import java.util.ArrayDeque;
@@ -21,7 +21,7 @@ class WriteProberTest {
     private static final Instant NOW = Instant.parse("2026-01-01T12:00:00Z");
 
     private final Deque<Runnable> tasks = new ArrayDeque<>();
-    private final List<WriteTrial> trials = new ArrayList<>();
+    private final List<WriteCheckResult> trials = new ArrayList<>();
     private final List<String> calls = new ArrayList<>();
     private final WriteProber prober = new WriteProber(ScriptedConnection::new, trials::add, tasks::add, () -> NOW);
 
@@ -33,9 +33,9 @@ class WriteProberTest {
         }
 
         @Override
-        public WriteTrial attempt(Instant startedAt) {
+        public WriteCheckResult attempt(Instant startedAt) {
             calls.add("write " + key.host());
-            return WriteTrial.written(key, startedAt);
+            return WriteCheckResult.written(key, startedAt);
         }
 
         @Override
@@ -67,7 +67,7 @@ class WriteProberTest {
         prober.round(Set.of(DB1));
         prober.round(Set.of());
         runAll();
-        assertThat(trials).containsExactly(WriteTrial.notTried(DB1, NOW, ""));
+        assertThat(trials).containsExactly(WriteCheckResult.notTried(DB1, NOW, ""));
         assertThat(calls).contains("close db1");
     }
 }

@@ -5,17 +5,17 @@ import io.quorate.model.BinaryLog;
 import io.quorate.model.BinlogCoordinates;
 import io.quorate.model.ChannelSecurity;
 import io.quorate.model.GtidState;
-import io.quorate.model.Hindrances;
 import io.quorate.model.Instance;
 import io.quorate.model.InstanceKey;
 import io.quorate.model.Observation;
-import io.quorate.model.Place;
 import io.quorate.model.ProbeFailure;
 import io.quorate.model.ReplicationChannel;
 import io.quorate.model.ReplicationError;
 import io.quorate.model.ReplicationLag;
 import io.quorate.model.ScheduledEvents;
 import io.quorate.model.SemiSync;
+import io.quorate.model.ServerImpairments;
+import io.quorate.model.ServerLocation;
 import io.quorate.model.ServerSettings;
 import io.quorate.model.ServerVersion;
 import io.quorate.model.ThreadState;
@@ -87,13 +87,13 @@ public final class SampleServers {
                 SemiSync.NONE,
                 Optional.empty(),
                 below,
-                new Place("dc1", "eu", "prod"),
+                new ServerLocation("dc1", "eu", "prod"),
                 Optional.empty(),
                 alias,
                 alias.isEmpty() ? "" : alias + ".example.com",
                 false,
                 true,
-                Hindrances.NONE,
+                ServerImpairments.NONE,
                 ScheduledEvents.NONE,
                 ServerSettings.NONE);
     }

@@ -400,7 +400,7 @@ class ReconcilerTest {
 
     private void tickFor(int seconds) {
         for (int i = 0; i < seconds; i++) {
-            tasks.advance(Reconciler.EVERY);
+            tasks.advance(Reconciler.TICK_INTERVAL);
             reconciler.tick();
         }
     }

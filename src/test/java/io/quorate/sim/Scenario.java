@@ -2,8 +2,8 @@ package io.quorate.sim;
 
 import io.quorate.hooks.HookPoint;
 import io.quorate.model.InstanceKey;
-import io.quorate.model.Place;
 import io.quorate.model.PromotionRule;
+import io.quorate.model.ServerLocation;
 import io.quorate.settings.DiscoveryKeys;
 import io.quorate.settings.Key;
 import io.quorate.settings.RecoveryKeys;
@@ -111,7 +111,7 @@ final class Scenario {
             server.setConnectRetry(connectRetry);
             server.setRelayLogRecovery(oneIn(3));
             if (hasDataCenters) {
-                server.setPlace(new Place(pick(List.of("east", "west")), "", ""));
+                server.setPlace(new ServerLocation(pick(List.of("east", "west")), "", ""));
             }
         }
         if (!oneIn(3)) {

@@ -3,7 +3,7 @@ package io.quorate.supervision;
 import io.quorate.model.InstanceKey;
 import io.quorate.model.Observation;
 import io.quorate.model.RecoveryRecord;
-import io.quorate.model.WriteTrial;
+import io.quorate.model.WriteCheckResult;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -27,7 +27,7 @@ final class RecordingCluster implements SupervisedCluster {
     }
 
     @Override
-    public void observeWrite(WriteTrial trial) {
+    public void observeWrite(WriteCheckResult trial) {
         throw new UnsupportedOperationException();
     }
 

@@ -6,8 +6,8 @@ import io.quorate.api.Timestamps;
 import io.quorate.model.BinlogCoordinates;
 import io.quorate.model.Downtime;
 import io.quorate.model.InstanceKey;
-import io.quorate.model.Place;
 import io.quorate.model.SemiSync;
+import io.quorate.model.ServerLocation;
 import java.io.IOException;
 import java.time.Duration;
 import java.time.Instant;
@@ -24,7 +24,7 @@ final class AnalysisJson implements Json.Body {
     private InstanceKey key = new InstanceKey("", 0);
     private InstanceKey source = key;
     private ClusterInfoJson cluster = new ClusterInfoJson("", "", "", 0, false, false);
-    private Place place = Place.UNKNOWN;
+    private ServerLocation serverLocation = ServerLocation.UNKNOWN;
     private BinlogCoordinates coordinates = BinlogCoordinates.NONE;
     private TopologyRole role = new TopologyRole(false, false, false, 0, false, false);
     private ProbeStatus probeStatus = new ProbeStatus(false, false, false);
@@ -90,8 +90,8 @@ final class AnalysisJson implements Json.Body {
         return this;
     }
 
-    AnalysisJson location(Place newPlace, BinlogCoordinates newCoordinates) {
-        this.place = newPlace;
+    AnalysisJson location(ServerLocation newPlace, BinlogCoordinates newCoordinates) {
+        this.serverLocation = newPlace;
         this.coordinates = newCoordinates;
         return this;
     }
@@ -162,9 +162,9 @@ final class AnalysisJson implements Json.Body {
         KeyJson.writeField(json, "AnalyzedInstanceMasterKey", source);
         json.writeFieldName("ClusterDetails");
         cluster.writeTo(json);
-        json.writeStringField("AnalyzedInstanceDataCenter", place.dataCenter());
-        json.writeStringField("AnalyzedInstanceRegion", place.region());
-        json.writeStringField("AnalyzedInstancePhysicalEnvironment", place.environment());
+        json.writeStringField("AnalyzedInstanceDataCenter", serverLocation.dataCenter());
+        json.writeStringField("AnalyzedInstanceRegion", serverLocation.region());
+        json.writeStringField("AnalyzedInstancePhysicalEnvironment", serverLocation.environment());
         KeyJson.writeCoordinates(json, "AnalyzedInstanceBinlogCoordinates", coordinates);
         json.writeBooleanField("IsMaster", role.isPrimary());
         json.writeBooleanField("IsReplicationGroupMember", role.isGroupMember());

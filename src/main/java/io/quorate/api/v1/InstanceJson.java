@@ -13,11 +13,11 @@ import io.quorate.model.Instance;
 import io.quorate.model.InstanceKey;
 import io.quorate.model.Member;
 import io.quorate.model.Observation;
-import io.quorate.model.Place;
 import io.quorate.model.ProbeFailure;
 import io.quorate.model.Problem;
 import io.quorate.model.ReplicationChannel;
 import io.quorate.model.SemiSync;
+import io.quorate.model.ServerLocation;
 import io.quorate.model.ServerVersion;
 import io.quorate.model.ThreadState;
 import io.quorate.model.Thresholds;
@@ -218,10 +218,10 @@ public final class InstanceJson {
         KeyJson.writeKeys(json, "Replicas", replicas);
         json.writeStringField("ClusterName", topology.name());
         json.writeStringField("SuggestedClusterAlias", clusterAlias);
-        Place place = member.place();
-        json.writeStringField("DataCenter", place.dataCenter());
-        json.writeStringField("Region", place.region());
-        json.writeStringField("PhysicalEnvironment", place.environment());
+        ServerLocation serverLocation = member.place();
+        json.writeStringField("DataCenter", serverLocation.dataCenter());
+        json.writeStringField("Region", serverLocation.region());
+        json.writeStringField("PhysicalEnvironment", serverLocation.environment());
         json.writeNumberField("ReplicationDepth", member.depth());
         json.writeBooleanField("IsCoMaster", member.isCoPrimary());
     }

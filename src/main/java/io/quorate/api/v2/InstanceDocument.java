@@ -5,9 +5,9 @@ import io.quorate.model.Instance;
 import io.quorate.model.InstanceKey;
 import io.quorate.model.Member;
 import io.quorate.model.Observation;
-import io.quorate.model.Place;
 import io.quorate.model.Problem;
 import io.quorate.model.PromotionRule;
+import io.quorate.model.ServerLocation;
 import io.quorate.model.Thresholds;
 import io.quorate.readmodel.ClusterView;
 import java.time.Instant;
@@ -74,9 +74,11 @@ public record InstanceDocument(
     @ApiDoc("A server's location; a field is null if its detection is not configured.")
     public record PlaceDocument(Optional<String> dataCenter, Optional<String> region, Optional<String> environment) {
 
-        static PlaceDocument of(Place place) {
+        static PlaceDocument of(ServerLocation serverLocation) {
             return new PlaceDocument(
-                    nonEmpty(place.dataCenter()), nonEmpty(place.region()), nonEmpty(place.environment()));
+                    nonEmpty(serverLocation.dataCenter()),
+                    nonEmpty(serverLocation.region()),
+                    nonEmpty(serverLocation.environment()));
         }
     }
 

@@ -62,7 +62,7 @@ public record WhyDocument(
                 readiness
                         .primaryForecast()
                         .filter(ReadinessForecast::isSimulated)
-                        .map(head -> OutlookDocument.of(head, List.of())),
+                        .map(forecast -> OutlookDocument.of(forecast, List.of())),
                 last.map(RecoveryDocument::of),
                 last.map(r -> history.stepsOf(r.uid()).stream()
                                 .map(step -> StepDocument.of(r.startedAt(), step))

@@ -20,12 +20,12 @@ final class ClockAlignment {
     /**
      * How long the node may still take to stop after {@link Node#close} has returned. After that, the process exits.
      */
-    private static final Duration GRACE = Duration.ofMinutes(1);
+    private static final Duration STOP_TIMEOUT = Duration.ofMinutes(1);
 
     private ClockAlignment() {}
 
     /** Waits until the node has stopped. Returns true if it stopped for a clock shift and must be restarted. */
-    static boolean awaitRestart(Node node) {
+    static boolean awaitStopAndShiftClock(Node node) {
         CompletableFuture<Duration> shift = new CompletableFuture<>();
         CompletableFuture<Boolean> hasEnded = new CompletableFuture<>();
         ProcessClock.onShiftRequest(offset -> {
@@ -57,7 +57,7 @@ final class ClockAlignment {
             LOG.debug("The node has no TCP address: {}", e.getMessage());
         }
         node.close();
-        if (!hasEnded.completeOnTimeout(false, GRACE.toMillis(), TimeUnit.MILLISECONDS)
+        if (!hasEnded.completeOnTimeout(false, STOP_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS)
                 .join()) {
             LOG.error("The node did not stop for the change of its time, so the process exits; start it again");
             Runtime.getRuntime().exit(1);

@@ -42,11 +42,11 @@ final class HookTester {
     private void list(Hook hook) {
         out.accept("  " + hook.position() + "  " + hook.describe(sample.values(hook.point())));
         Duration timeout = hook.options().timeout().orElse(settings.timeout());
-        String terms = hook.isAsynchronous()
+        String behavior = hook.isAsynchronous()
                 ? "asynchronous"
                 : "timeout " + timeout.toMillis() / 1000.0 + " s; on failure: " + failureEffect(hook);
         int attempts = hook.options().attempts();
-        out.accept("     " + terms + (attempts == 1 ? "" : "; up to " + attempts + " attempts"));
+        out.accept("     " + behavior + (attempts == 1 ? "" : "; up to " + attempts + " attempts"));
     }
 
     private static String failureEffect(Hook hook) {

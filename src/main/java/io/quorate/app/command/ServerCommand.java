@@ -88,7 +88,7 @@ public final class ServerCommand implements Callable<Integer> {
             if (grabsElection) {
                 node.grabElection();
             }
-            if (!ClockAlignment.awaitRestart(node)) {
+            if (!ClockAlignment.awaitStopAndShiftClock(node)) {
                 return process.awaitExit(spec.commandLine().getErr());
             }
             current = live.current();

@@ -140,7 +140,7 @@ public final class ControlPlane {
         log.onApplied(state -> supervisors.stateChanged());
         dependencies.configuration().onChange(supervisors::stateChanged);
         supervisors.stateChanged();
-        reconcilerMailbox.repeat(Reconciler.EVERY, reconciler::tick);
+        reconcilerMailbox.repeat(Reconciler.TICK_INTERVAL, reconciler::tick);
         ClusterIdentifier.start(
                 scheduler,
                 log,

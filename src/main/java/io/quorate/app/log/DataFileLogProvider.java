@@ -43,7 +43,7 @@ public final class DataFileLogProvider implements LogProvider {
 
     private static final Logger LOG = LoggerFactory.getLogger(DataFileLogProvider.class);
     private static final long CHECK_MILLIS = 200;
-    private static final long PAUSE_NANOS = TimeUnit.SECONDS.toNanos(1);
+    private static final long MIN_BACKUP_PAUSE_NANOS = TimeUnit.SECONDS.toNanos(1);
     private static final long RETRY_NANOS = TimeUnit.SECONDS.toNanos(10);
 
     /**
@@ -156,7 +156,7 @@ public final class DataFileLogProvider implements LogProvider {
         ReplicatedState state = log().state();
         dueAt = System.nanoTime() + RETRY_NANOS;
         int size = backup.write(Backup.of(state, clock.instant()));
-        dueAt = System.nanoTime() + PAUSE_NANOS + size * PAUSE_NANOS_PER_BYTE;
+        dueAt = System.nanoTime() + MIN_BACKUP_PAUSE_NANOS + size * PAUSE_NANOS_PER_BYTE;
         written = new WeakReference<>(state);
         deferrals = 0;
         isFailing = false;

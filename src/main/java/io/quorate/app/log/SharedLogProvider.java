@@ -44,7 +44,7 @@ import org.slf4j.LoggerFactory;
 public final class SharedLogProvider implements LogProvider {
 
     private static final Logger LOG = LoggerFactory.getLogger(SharedLogProvider.class);
-    private static final long SIGN_OFF_SECONDS = 2;
+    private static final long STOP_TIMEOUT_SECONDS = 2;
 
     private final Configuration configuration;
     private final InstantSource clock;
@@ -97,7 +97,7 @@ public final class SharedLogProvider implements LogProvider {
                         () -> log.stop()
                                 .handle((ended, failure) -> Done.getInstance())
                                 .toCompletableFuture()
-                                .completeOnTimeout(Done.getInstance(), SIGN_OFF_SECONDS, TimeUnit.SECONDS));
+                                .completeOnTimeout(Done.getInstance(), STOP_TIMEOUT_SECONDS, TimeUnit.SECONDS));
         log.ended().whenComplete((ended, failure) -> {
             if (failure != null) {
                 failed.complete(ErrorText.of(failure));

@@ -37,7 +37,7 @@ public final class ApiReader {
      * The assumed length of an imported maintenance, which is orchestrator's default. The API does not report when a
      * maintenance ends.
      */
-    private static final Duration MAINTENANCE = Duration.ofMinutes(10);
+    private static final Duration DEFAULT_MAINTENANCE_DURATION = Duration.ofMinutes(10);
 
     private static final int OFFSET_STEP_SECONDS = 15 * 60;
 
@@ -108,7 +108,11 @@ public final class ApiReader {
                         .toList(),
                 api.list(typePrefix + "maintenance").stream()
                         .map(entry -> new ImportedPeriod(
-                                keyOf(entry), text(entry, "Owner"), text(entry, "Reason"), now, now.plus(MAINTENANCE)))
+                                keyOf(entry),
+                                text(entry, "Owner"),
+                                text(entry, "Reason"),
+                                now,
+                                now.plus(DEFAULT_MAINTENANCE_DURATION)))
                         .toList(),
                 api.list("bulk-promotion-rules").stream()
                         .map(rule -> new ImportedRule(

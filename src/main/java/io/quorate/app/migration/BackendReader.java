@@ -36,7 +36,7 @@ record BackendReader(BackendTables tables) {
         }
         List<Server> servers = tables.read(
                 "database_instance",
-                "WHERE " + tables.isMysql() + " ORDER BY hostname, port",
+                "WHERE " + tables.mysqlOnlyCondition() + " ORDER BY hostname, port",
                 row -> new Server(
                         row.server(),
                         row.text("hostname"),
@@ -134,7 +134,7 @@ record BackendReader(BackendTables tables) {
     }
 
     private List<ImportedRecovery> recoveries() throws SQLException {
-        String newest = "WHERE " + tables.isMysql() + " ORDER BY recovery_id DESC LIMIT ";
+        String newest = "WHERE " + tables.mysqlOnlyCondition() + " ORDER BY recovery_id DESC LIMIT ";
         Map<String, List<ImportedStep>> steps = new HashMap<>();
         for (String uid :
                 tables.read("topology_recovery", newest + SourceValues.MAX_TIMELINES, row -> row.text("uid"))) {

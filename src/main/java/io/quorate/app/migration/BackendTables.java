@@ -101,7 +101,7 @@ final class BackendTables {
     }
 
     /** A condition that leaves out ham4db's openGauss servers. */
-    String isMysql() {
+    String mysqlOnlyCondition() {
         return isHam4db ? "db_type IN ('mysql', '')" : "1 = 1";
     }
 

@@ -33,7 +33,7 @@ public final class StartupImport {
      * The name of the host attribute that records the progress. The name and its values are stored, so they must not
      * change.
      */
-    private static final String MARKER = "quorate-import";
+    private static final String PROGRESS_ATTRIBUTE = "quorate-import";
 
     private static final String STARTED = "started";
     private static final String ENDED = "ended";
@@ -90,9 +90,9 @@ public final class StartupImport {
                 : Optional.empty();
     }
 
-    private String marker() {
+    private String progress() {
         return Optional.ofNullable(log.state().registrations().hostAttributes().get(Registrations.NO_HOST))
-                .map(attributes -> attributes.get(MARKER))
+                .map(attributes -> attributes.get(PROGRESS_ATTRIBUTE))
                 .map(Registrations.HostAttribute::value)
                 .orElse("");
     }
@@ -101,7 +101,8 @@ public final class StartupImport {
         ReplicatedState state = log.state();
         boolean isEmpty = state.fleet().known().isEmpty()
                 && state.recoveries().recoveries().isEmpty();
-        return marker().equals(STARTED) || (mayHaveSource && isEmpty && marker().isEmpty());
+        return progress().equals(STARTED)
+                || (mayHaveSource && isEmpty && progress().isEmpty());
     }
 
     private CompletionStage<Void> importIfDue() {
@@ -116,13 +117,13 @@ public final class StartupImport {
         if (found.isPresent()) {
             return commit(found.get());
         }
-        if (!marker().equals(STARTED)) {
+        if (!progress().equals(STARTED)) {
             return CompletableFuture.completedFuture(null);
         }
         LOG.error(
                 "An import was interrupted, and this node has no source to complete it from. Disabling automatic recoveries:"
                         + " run 'quorate import', then 'quorate-client enable-global-recoveries'");
-        return log.propose(new RecoveryChange.SetRecoveriesDisabled(true)).thenCompose(done -> mark(ENDED));
+        return log.propose(new RecoveryChange.SetRecoveriesDisabled(true)).thenCompose(done -> recordProgress(ENDED));
     }
 
     private Optional<ImportRequest> read() {
@@ -144,9 +145,9 @@ public final class StartupImport {
         } catch (Rejected e) {
             throw new SourceException(request.source(), e.getMessage() + "; correct or delete that row");
         }
-        return mark(STARTED)
+        return recordProgress(STARTED)
                 .thenCompose(done -> plan.commit(log))
-                .thenCompose(report -> mark(ENDED))
+                .thenCompose(report -> recordProgress(ENDED))
                 .thenRun(() -> {
                     LOG.info(
                             "Imported from {}: {}",
@@ -156,9 +157,9 @@ public final class StartupImport {
                 });
     }
 
-    private CompletionStage<Void> mark(String progress) {
+    private CompletionStage<Void> recordProgress(String progress) {
         return log.propose(new RegistrationChange.PutHostAttribute(
-                        Registrations.NO_HOST, MARKER, progress, clock.instant()))
+                        Registrations.NO_HOST, PROGRESS_ATTRIBUTE, progress, clock.instant()))
                 .thenRun(() -> {});
     }
 }

@@ -24,21 +24,21 @@ import org.slf4j.LoggerFactory;
  * @param vetoByMissingShell if the shell that runs hooks is missing and every recovery would therefore be vetoed, the
  *     message that says so; otherwise empty
  */
-record HookSets(HookRunner common, Map<String, HookRunner> sets, Optional<String> vetoByMissingShell)
+record HookSets(HookRunner defaultHooks, Map<String, HookRunner> sets, Optional<String> vetoByMissingShell)
         implements RecoveryServices.Hooks {
 
     private static final Logger LOG = LoggerFactory.getLogger(HookSets.class);
 
-    /** @param common the default hooks, already parsed from the configuration */
-    static HookSets of(HookSettings common, Configuration configuration) {
+    /** @param defaultHooks the default hooks, already parsed from the configuration */
+    static HookSets of(HookSettings defaultHooks, Configuration configuration) {
         Map<String, HookRunner> sets = new TreeMap<>();
         ToHooks.sets(configuration).forEach((name, settings) -> sets.put(name, HookRunner.of(settings)));
-        return new HookSets(HookRunner.of(common), sets, common.vetoByMissingShell());
+        return new HookSets(HookRunner.of(defaultHooks), sets, defaultHooks.vetoByMissingShell());
     }
 
     @Override
     public HookResult run(HookPoint point, HookValues values, Consumer<HookEvent> listener) {
-        return common.run(point, values, listener);
+        return defaultHooks.run(point, values, listener);
     }
 
     @Override
@@ -58,7 +58,7 @@ record HookSets(HookRunner common, Map<String, HookRunner> sets, Optional<String
      * the same shell.
      */
     Optional<HookRunner> usingShell() {
-        return Stream.concat(Stream.of(common), sets.values().stream())
+        return Stream.concat(Stream.of(defaultHooks), sets.values().stream())
                 .filter(HookRunner::usesShell)
                 .findFirst();
     }

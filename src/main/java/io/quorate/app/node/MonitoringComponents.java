@@ -196,7 +196,7 @@ public final class MonitoringComponents {
                         Optional.empty()),
                 new OperatorOperations(
                         plane.operations(),
-                        plane.operationServices().rules(),
+                        plane.operationServices().policySupplier(),
                         new LiveServerQueries(plane.operationServices(), executor("quorate.http-io"))),
                 new ResolvedNames(gateways.resolver(), executor("quorate.http-io")),
                 clock,
@@ -298,12 +298,12 @@ public final class MonitoringComponents {
     }
 
     private HookSets hooks(Configuration c) {
-        HookSettings common = ToHooks.settings(c);
+        HookSettings defaultHooks = ToHooks.settings(c);
         // Log only a missing shell. Errors in the hook commands were already reported when the configuration was read.
-        common.findings().stream()
+        defaultHooks.findings().stream()
                 .filter(finding -> finding.startsWith("ProcessesShellCommand"))
                 .forEach(LOG::warn);
-        return HookSets.of(common, c);
+        return HookSets.of(defaultHooks, c);
     }
 
     private RecoveryServices recoveryServices(CurrentHooks hooks) {

@@ -49,7 +49,7 @@ final class PeerWiring implements Peers.Host {
     private final Peers peers;
     private final Supplier<ProbeSettings> settings;
     private final ProbeQueue queue;
-    private volatile ActorRef<ProberManager.Command> fleet;
+    private volatile ActorRef<ProberManager.Command> proberManager;
 
     PeerWiring(
             ActorContext<?> guardian, LiveConfiguration live, LogProvider provider, Audit audit, InstantSource clock) {
@@ -57,7 +57,7 @@ final class PeerWiring implements Peers.Host {
         this.system = guardian.getSystem();
         this.provider = provider;
         this.clock = clock;
-        this.fleet = system.ignoreRef();
+        this.proberManager = system.ignoreRef();
         this.settings = live.part(ToProbing::settings);
         this.queue =
                 new ProbeQueue(settings, executor("quorate.probe-io"), executor("quorate.ping-io"), System::nanoTime);
@@ -82,11 +82,11 @@ final class PeerWiring implements Peers.Host {
                 peers.sharing(),
                 key -> provider.log().state().clusters().byMember(key).map(ClusterRegistry.Entry::id),
                 clock);
-        fleet = guardian.spawn(ProberManager.create(gateways, services), "fleet", SUPERVISION);
-        live.onChange(() -> fleet.tell(ProberManager.SettingsChanged.INSTANCE));
+        proberManager = guardian.spawn(ProberManager.create(gateways, services), "fleet", SUPERVISION);
+        live.onChange(() -> proberManager.tell(ProberManager.SettingsChanged.INSTANCE));
         peers.serve();
         PeriodicTask.schedule(Peers.TICK, system, "The exchange with other nodes failed", peers::tick);
-        return new ActorProbers(fleet, system.scheduler());
+        return new ActorProbers(proberManager, system.scheduler());
     }
 
     /**
@@ -118,12 +118,15 @@ final class PeerWiring implements Peers.Host {
     @Override
     public CompletionStage<Observation> check(InstanceKey server) {
         return AskPattern.ask(
-                fleet, replyTo -> new ProberManager.ProbeIfWatched(server, replyTo), CHECK_TIMEOUT, system.scheduler());
+                proberManager,
+                replyTo -> new ProberManager.ProbeIfWatched(server, replyTo),
+                CHECK_TIMEOUT,
+                system.scheduler());
     }
 
     @Override
     public void offer(Observation result) {
-        fleet.tell(new ProberManager.Offer(result));
+        proberManager.tell(new ProberManager.Offer(result));
     }
 
     @Override

@@ -41,7 +41,7 @@ public final class IsolationSchedule {
                             .filter(NodeClusterStatus::healthy)
                             .map(status -> status.lastContact().orElse(Duration.ZERO)),
                     Path.of(configuration.get(RaftKeys.RAFT_DATA_DIR), "isolation-fences.properties"));
-            PeriodicTask.schedule(IsolationGuard.EVERY, system, "Isolation check failed", guard::tick);
+            PeriodicTask.schedule(IsolationGuard.TICK_INTERVAL, system, "Isolation check failed", guard::tick);
         });
     }
 }

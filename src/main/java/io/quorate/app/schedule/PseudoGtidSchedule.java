@@ -27,6 +27,7 @@ public final class PseudoGtidSchedule {
                         .map(ClusterView::topology)
                         .toList(),
                 new SecureRandom()::nextLong);
-        PeriodicTask.schedule(PseudoGtidInjector.EVERY, system, "Pseudo-GTID injection failed", injection::round);
+        PeriodicTask.schedule(
+                PseudoGtidInjector.INJECTION_INTERVAL, system, "Pseudo-GTID injection failed", injection::injectAll);
     }
 }

@@ -34,7 +34,7 @@ public final class WriteProbeSchedule {
     private final InstantSource clock;
     private final Function<Plan, WriteProber> factory;
     private Optional<Plan> plan = Optional.empty();
-    private Optional<WriteProber> probing = Optional.empty();
+    private Optional<WriteProber> prober = Optional.empty();
     private long seconds;
 
     private record Plan(WriteProbeTable table, int intervalSeconds, Duration timeout) {
@@ -84,12 +84,12 @@ public final class WriteProbeSchedule {
 
     private synchronized void tick(Optional<Plan> configured) {
         if (!configured.equals(plan)) {
-            probing.ifPresent(previous -> previous.round(Set.of()));
-            probing = configured.map(factory);
+            prober.ifPresent(previous -> previous.round(Set.of()));
+            prober = configured.map(factory);
             plan = configured;
         }
         if (plan.isPresent() && ++seconds % plan.get().intervalSeconds() == 0) {
-            probing.orElseThrow().round(log.leadership().isLeader() ? targets() : Set.of());
+            prober.orElseThrow().round(log.leadership().isLeader() ? targets() : Set.of());
         }
     }
 

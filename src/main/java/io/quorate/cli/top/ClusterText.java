@@ -21,7 +21,7 @@ final class ClusterText {
      * How many of a running recovery's latest steps are shown above the topology. The full timeline comes after the
      * topology, where a large topology can push it off the screen.
      */
-    private static final int LIVE_STEPS = 4;
+    private static final int MAX_LIVE_STEPS = 4;
 
     private final Style style;
     private final boolean isUnicode;
@@ -34,7 +34,7 @@ final class ClusterText {
     List<String> lines(ClusterRow cluster, int width) {
         List<String> lines = new ArrayList<>();
         if (cluster.isRecovering()) {
-            lines.addAll(recovery(cluster.recovery().orElseThrow(), LIVE_STEPS, width));
+            lines.addAll(recovery(cluster.recovery().orElseThrow(), MAX_LIVE_STEPS, width));
             lines.add("");
         }
         lines.addAll(new TopologyTree(cluster.tree(), style, isUnicode).lines());

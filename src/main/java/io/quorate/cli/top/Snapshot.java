@@ -35,7 +35,7 @@ record Snapshot(
                 .path("clusters")
                 .forEach(summary -> summaries.put(summary.path("cluster").asText(), summary));
         List<ClusterRow> rows = new ArrayList<>();
-        Map<String, List<JsonNode>> byOwner = byOwner(fleet.path("clusters"));
+        Map<String, List<JsonNode>> byOwner = groupByOriginalCluster(fleet.path("clusters"));
         for (JsonNode cluster : byOwner.getOrDefault("", List.of())) {
             ClusterTree tree = ClusterTree.of(cluster);
             rows.add(new ClusterRow(
@@ -60,7 +60,7 @@ record Snapshot(
      * a separate cluster; such an entry is stored under the name of the cluster that left it behind. All ordinary
      * clusters are stored under the empty string.
      */
-    private static Map<String, List<JsonNode>> byOwner(JsonNode clusters) {
+    private static Map<String, List<JsonNode>> groupByOriginalCluster(JsonNode clusters) {
         Map<String, String> clusterOf = new HashMap<>();
         for (JsonNode cluster : clusters) {
             if (!cluster.hasNonNull("leftBehind")) {

@@ -35,15 +35,15 @@ public final class ToHooks {
     }
 
     private static HookSettings settings(Configuration c, Map<HookPoint, List<HookDefinition>> set) {
-        Map<HookPoint, List<HookDefinition>> forms = new EnumMap<>(HookPoint.class);
+        Map<HookPoint, List<HookDefinition>> definitions = new EnumMap<>(HookPoint.class);
         for (HookPoint point : HookPoint.values()) {
-            forms.put(point, set.getOrDefault(point, c.hooks(point)));
+            definitions.put(point, set.getOrDefault(point, c.hooks(point)));
         }
         return HookSettings.ofDefinitions(
-                forms,
+                definitions,
                 c.get(HookKeys.PROCESSES_SHELL_COMMAND),
                 c.duration(HookKeys.HOOK_TIMEOUT_SECONDS),
-                new HookSettings.Confidential(c.secretVariables(), secrets(c)),
+                new HookSettings.ConfiguredSecrets(c.secretVariables(), secrets(c)),
                 TlsContexts::trusting);
     }
 

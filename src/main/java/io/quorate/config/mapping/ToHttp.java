@@ -43,7 +43,7 @@ public final class ToHttp {
                 c.duration(DiscoveryKeys.INSTANCE_POLL_SECONDS).multipliedBy(FORGET_POLL_PERIODS),
                 filters(c),
                 new ConfiguredPolicy(c, c.given(), ""),
-                registering(c),
+                registration(c),
                 new HttpSettings.Transport(
                         c.optionalText(ProcessKeys.LISTEN_SOCKET).map(Path::of),
                         encryption(c),
@@ -116,7 +116,7 @@ public final class ToHttp {
                 : Optional.empty();
     }
 
-    private static HttpSettings.RegistrationSettings registering(Configuration c) {
+    private static HttpSettings.RegistrationSettings registration(Configuration c) {
         return new HttpSettings.RegistrationSettings(
                 c.duration(ClassificationKeys.INSTANCE_POOL_EXPIRY_MINUTES),
                 c.get(ClassificationKeys.SUPPORT_FUZZY_POOL_HOSTNAMES),

@@ -18,7 +18,7 @@ import java.util.Optional;
 /** Maps the configuration to this node's Raft settings. */
 public final class ToRaft {
 
-    private static final String GROUP = "quorate";
+    private static final String LOG_NAME = "quorate";
     private static final Duration PROPOSAL_TIMEOUT = Duration.ofSeconds(10);
     private static final long SNAPSHOT_BYTES_PER_SECOND = 20L * 1024 * 1024;
 
@@ -45,7 +45,7 @@ public final class ToRaft {
                 !c.get(RaftKeys.RAFT_JOIN).isEmpty(),
                 raftSettings(c),
                 PROPOSAL_TIMEOUT,
-                GROUP,
+                LOG_NAME,
                 "quorate.journal",
                 "quorate.snapshot-store",
                 Optional.of(folder(c)),

@@ -152,7 +152,7 @@ public final class LeaderProxy {
         }
         return watch.whileAlive(
                 status.leader().get(),
-                send(rewritten(request, uri.get(), status.self()), uri.get(), poolFor(status.term()), isChange));
+                send(rewritten(request, uri.get(), status.self()), uri.get(), poolLoggerFor(status.term()), isChange));
     }
 
     /**
@@ -160,7 +160,7 @@ public final class LeaderProxy {
      * without a leader, because the old connections may be unusable. They may lead to an IP address that the leader no
      * longer has. They may also still be occupied by unanswered requests, which TCP retransmits for minutes.
      */
-    private LoggingAdapter poolFor(long term) {
+    private LoggingAdapter poolLoggerFor(long term) {
         return poolKey.updateAndGet(current -> current.filter(key -> key.term() == term)
                         .or(() -> Optional.of(
                                 new PoolKey(term, Logging.getLogger(system.classicSystem(), system.classicSystem())))))

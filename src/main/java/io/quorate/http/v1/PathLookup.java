@@ -126,11 +126,11 @@ public record PathLookup(FleetLookup fleet) {
     /** Applies the change to the server in the path, and answers with a message and the server's key. */
     public CompletionStage<ApiResponse> change(
             ApiRequest request,
-            Function<InstanceKey, CompletionStage<?>> useCase,
+            Function<InstanceKey, CompletionStage<?>> action,
             Function<InstanceKey, String> message) {
         return key(request)
                 .thenCompose(key ->
-                        useCase.apply(key).thenApply(done -> ApiResponse.ok(message.apply(key), KeyJson.of(key))));
+                        action.apply(key).thenApply(done -> ApiResponse.ok(message.apply(key), KeyJson.of(key))));
     }
 
     /** The instance in a path, and the target if the path has one. */

@@ -79,7 +79,7 @@ final class Election {
      * This keeps it above any epoch that an asynchronously replicated backend has lost, and above the epochs of a
      * standalone node.
      */
-    synchronized Lease candidate(long wallMillis) {
+    synchronized Lease nextLease(long wallMillis) {
         long epoch = Math.max(highestEpoch + 1, wallMillis);
         return new Lease(epoch, 0, token, "", duration.toMillis(), epoch, lease.end());
     }

@@ -39,7 +39,7 @@ final class LeaderWriter {
     }
 
     void acquire() {
-        Lease next = election.candidate(clock.millis());
+        Lease next = election.nextLease(clock.millis());
         long sentAt = System.nanoTime();
         boolean won = store.write(session -> {
             if (!LeaseTable.acquire(session, election.lease(), next)) {
@@ -81,30 +81,33 @@ final class LeaderWriter {
             release(successor.get());
             return;
         }
-        List<Proposal> own = queue.take(epoch);
-        if (own.isEmpty() && requests.isEmpty() && !compactor.hasWork() && !election.isRenewalDue(System.nanoTime())) {
+        List<Proposal> ownProposals = queue.take(epoch);
+        if (ownProposals.isEmpty()
+                && requests.isEmpty()
+                && !compactor.hasWork()
+                && !election.isRenewalDue(System.nanoTime())) {
             return;
         }
         try {
-            if (!commit(epoch, own, requests)) {
-                queue.putBack(own);
+            if (!commit(epoch, ownProposals, requests)) {
+                queue.putBack(ownProposals);
             }
         } catch (JournalException e) {
             compactor.cancel();
             if (store.mayHaveCommitted()) {
-                ProposalQueue.abandon(own, e);
+                ProposalQueue.abandon(ownProposals, e);
             } else {
-                queue.putBack(own);
+                queue.putBack(ownProposals);
             }
             throw e;
         }
     }
 
     /** Returns false, having written nothing, if the lease has changed. */
-    private boolean commit(long epoch, List<Proposal> own, List<RequestTable.Request> requests) {
+    private boolean commit(long epoch, List<Proposal> ownProposals, List<RequestTable.Request> requests) {
         long nowMillis = clock.millis();
         ChangeBatch batch = new ChangeBatch(applied.kept(), nowMillis);
-        List<Bytes> results = own.stream()
+        List<Bytes> results = ownProposals.stream()
                 .map(proposal -> batch.add(proposal.valid().change(), proposal.request()))
                 .toList();
         List<byte[]> replies = requests.stream()
@@ -128,8 +131,8 @@ final class LeaderWriter {
             election.committed(next, sentAt, System.nanoTime());
             compactor.committed(rows);
             applied.advance(batch.state(), next.end());
-            for (int i = 0; i < own.size(); i++) {
-                own.get(i).result().complete(results.get(i));
+            for (int i = 0; i < ownProposals.size(); i++) {
+                ownProposals.get(i).result().complete(results.get(i));
             }
         }
         return isWritten;

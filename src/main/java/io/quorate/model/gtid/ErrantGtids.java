@@ -18,21 +18,22 @@ public final class ErrantGtids {
     /**
      * Returns the errant transactions of a replica.
      *
-     * @param own the replica's executed set; on MariaDB preferably the union of its position and
+     * @param replicaExecuted the replica's executed set; on MariaDB preferably the union of its position and
      *     {@code gtid_binlog_state}
      * @param source the source's executed set
      * @param lineage the ancestors; must not include the replica itself unless it is a co-primary
      * @return empty if the result is unknown: the flavors differ, or the source has no GTIDs because it does not use
      *     them or was just reset
      */
-    public static Optional<GtidSet> of(GtidSet own, GtidSet source, Lineage lineage) {
-        if (own.isEmpty()) {
-            return Optional.of(own);
+    public static Optional<GtidSet> of(GtidSet replicaExecuted, GtidSet source, Lineage lineage) {
+        if (replicaExecuted.isEmpty()) {
+            return Optional.of(replicaExecuted);
         }
         if (source.isEmpty()) {
             return Optional.empty();
         }
-        return own.fold(oracle -> ofOracle(oracle, source, lineage), mariaDb -> ofMariaDb(mariaDb, source, lineage));
+        return replicaExecuted.fold(
+                oracle -> ofOracle(oracle, source, lineage), mariaDb -> ofMariaDb(mariaDb, source, lineage));
     }
 
     /**
@@ -45,27 +46,27 @@ public final class ErrantGtids {
      * @param earlier the transactions that the replica is known to have executed before the source's probe began
      */
     public static Optional<GtidSet> confirmed(
-            GtidSet own, GtidSet source, Lineage lineage, Lineage local, Optional<GtidSet> earlier) {
+            GtidSet replicaExecuted, GtidSet source, Lineage lineage, Lineage local, Optional<GtidSet> earlier) {
         Lineage upstream = source.fold(
                 oracle -> lineage.withUuids(oracle.without(local.uuids()).sourceUuids()),
                 mariaDb -> lineage.withServerIds(mariaDb.lastGtids().stream()
                         .map(MariaDbGtid::server)
                         .filter(id -> !local.serverIds().contains(id))
                         .toList()));
-        Optional<GtidSet> proven = earlier.filter(own::contains).flatMap(set -> of(set, source, lineage));
-        return of(own, source, upstream)
+        Optional<GtidSet> proven = earlier.filter(replicaExecuted::contains).flatMap(set -> of(set, source, lineage));
+        return of(replicaExecuted, source, upstream)
                 .map(certain -> proven.map(certain::union).orElse(certain));
     }
 
-    private static Optional<GtidSet> ofOracle(OracleGtidSet own, GtidSet source, Lineage lineage) {
+    private static Optional<GtidSet> ofOracle(OracleGtidSet replicaExecuted, GtidSet source, Lineage lineage) {
         return source instanceof OracleGtidSet
-                ? Optional.of(own.without(lineage.uuids()).subtract(source))
+                ? Optional.of(replicaExecuted.without(lineage.uuids()).subtract(source))
                 : Optional.empty();
     }
 
-    private static Optional<GtidSet> ofMariaDb(MariaDbGtidSet own, GtidSet source, Lineage lineage) {
+    private static Optional<GtidSet> ofMariaDb(MariaDbGtidSet replicaExecuted, GtidSet source, Lineage lineage) {
         return source instanceof MariaDbGtidSet
-                ? Optional.of(own.subtract(source).withoutServers(lineage.serverIds()))
+                ? Optional.of(replicaExecuted.subtract(source).withoutServers(lineage.serverIds()))
                 : Optional.empty();
     }
 }

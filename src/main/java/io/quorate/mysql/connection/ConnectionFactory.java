@@ -152,7 +152,7 @@ public final class ConnectionFactory {
             Duration left = original.deadline().limit();
             List<InetAddress> addresses = admin.host().isEmpty()
                     ? original.addresses()
-                    : reachable(names.addresses(admin.host(), left), original.addresses());
+                    : withoutRemoteLoopback(names.addresses(admin.host(), left), original.addresses());
             return open(new Attempt(
                     new InstanceKey(original.key().host(), admin.port()),
                     original.account(),
@@ -168,7 +168,7 @@ public final class ConnectionFactory {
     }
 
     /** Drops a remote server's loopback addresses, which would lead to a server on this host. */
-    private static List<InetAddress> reachable(List<InetAddress> adminAddresses, List<InetAddress> server) {
+    private static List<InetAddress> withoutRemoteLoopback(List<InetAddress> adminAddresses, List<InetAddress> server) {
         boolean isServerLocal = server.stream().anyMatch(InetAddress::isLoopbackAddress);
         return adminAddresses.stream()
                 .filter(admin -> isServerLocal || !admin.isLoopbackAddress())

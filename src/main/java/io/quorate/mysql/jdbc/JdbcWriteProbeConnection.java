@@ -2,7 +2,7 @@ package io.quorate.mysql.jdbc;
 
 import io.quorate.model.InstanceKey;
 import io.quorate.model.ProbeFailure;
-import io.quorate.model.WriteTrial;
+import io.quorate.model.WriteCheckResult;
 import io.quorate.mysql.WriteProbeConnection;
 import io.quorate.mysql.WriteProbeTable;
 import io.quorate.mysql.connection.ConnectionGuard;
@@ -51,19 +51,19 @@ final class JdbcWriteProbeConnection implements WriteProbeConnection {
     }
 
     @Override
-    public WriteTrial attempt(Instant startedAt) {
+    public WriteCheckResult attempt(Instant startedAt) {
         Attempt attempt = new Attempt(startedAt);
         try {
             return guard.call(timeout, attempt);
         } catch (ServerException e) {
             String reason = "A write was not committed: " + e.getMessage();
             if (attempt.isWriting && STORAGE_ERRORS.contains(e.errorNumber())) {
-                return WriteTrial.unable(key(), startedAt, reason);
+                return WriteCheckResult.unable(key(), startedAt, reason);
             }
             boolean hasHung = e.failure().kind() == ProbeFailure.Kind.TIMEOUT || e.errorNumber() == LOCK_WAIT_TIMEOUT;
             return attempt.isWriting && hasHung
-                    ? WriteTrial.failed(key(), startedAt, reason)
-                    : WriteTrial.notTried(key(), startedAt, String.valueOf(e.getMessage()));
+                    ? WriteCheckResult.failed(key(), startedAt, reason)
+                    : WriteCheckResult.notTried(key(), startedAt, String.valueOf(e.getMessage()));
         }
     }
 
@@ -76,7 +76,7 @@ final class JdbcWriteProbeConnection implements WriteProbeConnection {
         guard.close();
     }
 
-    private final class Attempt implements ConnectionGuard.Call<WriteTrial> {
+    private final class Attempt implements ConnectionGuard.Call<WriteCheckResult> {
 
         private final Instant startedAt;
         private boolean isWriting;
@@ -92,15 +92,15 @@ final class JdbcWriteProbeConnection implements WriteProbeConnection {
         }
 
         @Override
-        public WriteTrial on(ServerConnection connection, Deadline deadline) throws SQLException {
-            Optional<WriteTrial> pendingWrite = mayHavePendingWrite ? pendingWrite(connection) : Optional.empty();
+        public WriteCheckResult on(ServerConnection connection, Deadline deadline) throws SQLException {
+            Optional<WriteCheckResult> pendingWrite = mayHavePendingWrite ? pendingWrite(connection) : Optional.empty();
             if (pendingWrite.isPresent()) {
                 return pendingWrite.get();
             }
             mayHavePendingWrite = false;
             return write(connection)
-                    ? WriteTrial.written(key(), startedAt)
-                    : WriteTrial.notTried(key(), startedAt, key() + " is read-only");
+                    ? WriteCheckResult.written(key(), startedAt)
+                    : WriteCheckResult.notTried(key(), startedAt, key() + " is read-only");
         }
 
         /**
@@ -108,7 +108,7 @@ final class JdbcWriteProbeConnection implements WriteProbeConnection {
          * write has disconnected by now. A write that only waited for a lock would have noticed the disconnect and
          * ended.
          */
-        private Optional<WriteTrial> pendingWrite(ServerConnection connection) throws SQLException {
+        private Optional<WriteCheckResult> pendingWrite(ServerConnection connection) throws SQLException {
             return connection.query(table.pendingWritesSql()).stream()
                     .findFirst()
                     .map(row -> {
@@ -116,8 +116,8 @@ final class JdbcWriteProbeConnection implements WriteProbeConnection {
                         String reason = "A write has not been committed for " + row.numberOrZero("time")
                                 + " s; the server says: " + (state.isBlank() ? "nothing" : state);
                         return LOCK_OR_SEMI_SYNC_WAIT.matcher(state).find()
-                                ? WriteTrial.failed(key(), startedAt, reason)
-                                : WriteTrial.unable(key(), startedAt, reason);
+                                ? WriteCheckResult.failed(key(), startedAt, reason)
+                                : WriteCheckResult.unable(key(), startedAt, reason);
                     });
         }
 

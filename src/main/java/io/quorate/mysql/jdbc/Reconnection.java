@@ -77,8 +77,8 @@ final class Reconnection {
      *
      * @return whether the thread is connected at the end
      */
-    boolean attempt(ServerConnection connection, Duration wanted) throws SQLException {
-        long seconds = Math.max(1, wanted.toSeconds());
+    boolean attempt(ServerConnection connection, Duration requestedTimeout) throws SQLException {
+        long seconds = Math.max(1, requestedTimeout.toSeconds());
         Duration timeout = Duration.ofSeconds(seconds).plus(MARGIN);
         boolean isLowered = netTimeout.lower(connection, seconds);
         boolean isConnected;

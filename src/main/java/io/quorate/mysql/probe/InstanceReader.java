@@ -3,14 +3,14 @@ package io.quorate.mysql.probe;
 import io.quorate.model.BinaryLog;
 import io.quorate.model.BinlogCoordinates;
 import io.quorate.model.GtidState;
-import io.quorate.model.Hindrances;
 import io.quorate.model.Instance;
 import io.quorate.model.InstanceKey;
-import io.quorate.model.Place;
 import io.quorate.model.Privileges;
 import io.quorate.model.PromotionRule;
 import io.quorate.model.ReplicationChannel;
 import io.quorate.model.ReplicationLag;
+import io.quorate.model.ServerImpairments;
+import io.quorate.model.ServerLocation;
 import io.quorate.model.ServerVersion;
 import io.quorate.model.UserPattern;
 import io.quorate.model.gtid.GtidSet;
@@ -86,12 +86,12 @@ public final class InstanceReader {
                 serverSettings.read(variables, probe.rows(ProbeQuery.PERSISTED)));
     }
 
-    private Hindrances hindrances(ProbeRows probe, List<ReplicationChannel> channels) {
+    private ServerImpairments hindrances(ProbeRows probe, List<ReplicationChannel> channels) {
         String waitsFor = probe.rows(ProbeQuery.WAITING_APPLIERS).stream()
                 .findFirst()
                 .map(row -> row.textOrEmpty("state"))
                 .orElse("");
-        return new Hindrances(
+        return new ServerImpairments(
                 probe.refusesClients(),
                 waitsFor,
                 BlockageReader.heldLock(probe.rows(ProbeQuery.HELD_LOCKS)),
@@ -117,15 +117,15 @@ public final class InstanceReader {
      * A lag query that returns no number counts as failed. Its errors are ignored on a primary, whose lag is not used.
      */
     private Map<String, String> queryErrors(ProbeRows probe, boolean isReplica) {
-        Map<String, String> unanswered = new HashMap<>(probe.errors());
+        Map<String, String> errors = new HashMap<>(probe.errors());
         String lagQuery = UserQuery.LAG.key().name();
         if (!isReplica) {
-            unanswered.remove(lagQuery);
+            errors.remove(lagQuery);
         } else if (!settings.queries().getOrDefault(UserQuery.LAG, "").isBlank()
                 && probe.result(UserQuery.LAG).flatMap(InstanceReader::seconds).isEmpty()) {
-            unanswered.putIfAbsent(lagQuery, "the query returned no number");
+            errors.putIfAbsent(lagQuery, "the query returned no number");
         }
-        return unanswered;
+        return errors;
     }
 
     /**
@@ -266,8 +266,8 @@ public final class InstanceReader {
         return found;
     }
 
-    private Place place(String host, ProbeRows probe) {
-        return new Place(
+    private ServerLocation place(String host, ProbeRows probe) {
+        return new ServerLocation(
                 place(host, settings.dataCenter(), probe.result(UserQuery.DATA_CENTER)),
                 place(host, settings.region(), probe.result(UserQuery.REGION)),
                 place(host, settings.environment(), probe.result(UserQuery.ENVIRONMENT)));

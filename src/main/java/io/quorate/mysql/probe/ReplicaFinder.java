@@ -36,21 +36,21 @@ public final class ReplicaFinder {
     SortedSet<InstanceKey> find(List<Row> listed, boolean isListKnown, List<Row> threads) {
         SortedSet<InstanceKey> found = new TreeSet<>();
         Set<Integer> portsWithoutHost = new HashSet<>();
-        int nameless = 0;
+        int withoutHostCount = 0;
         for (Row row : listed) {
             String host = row.textOrEmpty("host");
             int port = (int) row.numberOrZero("port");
             if (!host.isEmpty() && port > 0) {
                 found.add(new InstanceKey(resolve.apply(host), port));
             } else {
-                nameless++;
+                withoutHostCount++;
                 // CDC readers often register with port 0.
                 if (port > 0) {
                     portsWithoutHost.add(port);
                 }
             }
         }
-        boolean isListEnough = isListKnown && nameless == 0;
+        boolean isListEnough = isListKnown && withoutHostCount == 0;
         if (!isListEnough) {
             int port =
                     portsWithoutHost.size() == 1 ? portsWithoutHost.iterator().next() : ownPort;

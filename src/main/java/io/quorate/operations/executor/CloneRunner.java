@@ -87,7 +87,7 @@ final class CloneRunner {
     }
 
     private Optional<String> await(String previousBeginTime, String startFailure, Deadline deadline) {
-        Deadline silence = tasks.deadline(restartTimeout);
+        Deadline restartDeadline = tasks.deadline(restartTimeout);
         while (!deadline.isOver()) {
             try {
                 Optional<CloneStatus> cloneStatus =
@@ -98,9 +98,9 @@ final class CloneRunner {
                     connection.setReadOnly(true, true, READ_ONLY_TIMEOUT);
                     return cloneStatus.isEmpty() ? Optional.of(startFailure) : failureOf(cloneStatus.get());
                 }
-                silence = tasks.deadline(restartTimeout);
+                restartDeadline = tasks.deadline(restartTimeout);
             } catch (ServerException e) {
-                if (silence.isOver()) {
+                if (restartDeadline.isOver()) {
                     return Optional.of(notRestarted(e));
                 }
             }

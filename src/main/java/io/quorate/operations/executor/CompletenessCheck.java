@@ -37,27 +37,27 @@ final class CompletenessCheck {
     /** Returns why the check failed; empty if it passed. */
     Optional<String> run(ServerAction.CompareWithSource action) throws ServerException {
         Deadline deadline = tasks.deadline(action.progressTimeout());
-        Optional<GtidSet> wanted = source.readStatus().executed();
+        Optional<GtidSet> sourceExecuted = source.readStatus().executed();
         // Read after the GTID set, so that every transaction in that set lies before these coordinates.
         Optional<BinlogCoordinates> logEnd = source.readBinlogEnd();
-        Optional<GtidSet> first = Optional.empty();
+        Optional<GtidSet> initialExecuted = Optional.empty();
         boolean wasAtLogEnd = false;
         while (true) {
             ReplicationStatus status = replica.readStatus();
             Optional<ReplicationChannel> found = status.channel(action.channel());
-            if (wanted.isEmpty() || status.executed().isEmpty() || found.isEmpty()) {
+            if (sourceExecuted.isEmpty() || status.executed().isEmpty() || found.isEmpty()) {
                 return Optional.of("its GTIDs cannot be compared with those of " + source.key()
                         + ": a GTID set or its replication channel is missing");
             }
             ReplicationChannel channel = found.get();
-            GtidSet has = status.executed().get();
-            GtidSet missing = MissingTransactions.of(has, wanted.get(), channel);
+            GtidSet replicaExecuted = status.executed().get();
+            GtidSet missing = MissingTransactions.of(replicaExecuted, sourceExecuted.get(), channel);
             if (missing.isEmpty()) {
-                return hiddenGap(wanted.get());
+                return hiddenGap(sourceExecuted.get());
             }
             // Once the replica has reached logEnd, every missing transaction was skipped. Coordinates and GTIDs are not
             // read atomically, so this uses the coordinates of the previous iteration.
-            GtidSet skipped = wasAtLogEnd ? missing : MissingTransactions.behindPosition(has, missing);
+            GtidSet skipped = wasAtLogEnd ? missing : MissingTransactions.behindPosition(replicaExecuted, missing);
             if (!skipped.isEmpty()) {
                 return Optional.of(describe(skipped));
             }
@@ -65,10 +65,10 @@ final class CompletenessCheck {
             if (stopped.isPresent() || !channel.configuredDelay().isZero()) {
                 return stopped;
             }
-            first = first.or(status::executed);
+            initialExecuted = initialExecuted.or(status::executed);
             if (deadline.isOver()) {
-                boolean hasProgressed = !first.get().equals(has);
-                return hiddenGap(wanted.get()).or(() -> atLimit(hasProgressed, missing, action));
+                boolean hasProgressed = !initialExecuted.get().equals(replicaExecuted);
+                return hiddenGap(sourceExecuted.get()).or(() -> resultAtTimeout(hasProgressed, missing, action));
             }
             BinlogCoordinates applied = channel.executedCoordinates();
             wasAtLogEnd = !applied.isEmpty()
@@ -81,9 +81,9 @@ final class CompletenessCheck {
      * Reports transactions that a MariaDB replica has skipped although its GTID position is past them. Such a gap shows
      * only in {@code gtid_binlog_state}, and reading that separately from the position takes a full probe.
      */
-    private Optional<String> hiddenGap(GtidSet wanted) throws ServerException {
-        return wanted instanceof MariaDbGtidSet
-                ? Optional.of(MissingTransactions.skipped(replica.probe(), wanted))
+    private Optional<String> hiddenGap(GtidSet sourceExecuted) throws ServerException {
+        return sourceExecuted instanceof MariaDbGtidSet
+                ? Optional.of(MissingTransactions.skipped(replica.probe(), sourceExecuted))
                         .filter(gap -> !gap.isEmpty())
                         .map(this::describe)
                 : Optional.empty();
@@ -94,7 +94,8 @@ final class CompletenessCheck {
                 + "; check its server_id and IGNORE_SERVER_IDS, and restore it from a new backup";
     }
 
-    private Optional<String> atLimit(boolean hasProgressed, GtidSet missing, ServerAction.CompareWithSource action) {
+    private Optional<String> resultAtTimeout(
+            boolean hasProgressed, GtidSet missing, ServerAction.CompareWithSource action) {
         if (hasProgressed) {
             LOG.info("{} is still catching up with {}; it lacks {}", replica.key(), source.key(), missing.toLine());
             return Optional.empty();

@@ -28,7 +28,7 @@ public final class ForcedReadOnly {
     /** Long enough for {@code read_only} to take effect if nothing blocks it. */
     private static final Duration CHECK_INTERVAL = Duration.ofMillis(100);
 
-    private final ServerGateway second;
+    private final ServerGateway secondConnection;
     private final Tasks tasks;
 
     /**
@@ -40,8 +40,8 @@ public final class ForcedReadOnly {
 
     private volatile boolean hasStatementEnded;
 
-    private ForcedReadOnly(ServerGateway second, Tasks tasks, Deadline deadline) {
-        this.second = second;
+    private ForcedReadOnly(ServerGateway secondConnection, Tasks tasks, Deadline deadline) {
+        this.secondConnection = secondConnection;
         this.tasks = tasks;
         this.deadline = deadline;
     }
@@ -49,14 +49,14 @@ public final class ForcedReadOnly {
     /**
      * Returns when the server is read-only.
      *
-     * @param second another connection to the server; closed after each use
+     * @param secondConnection another connection to the server; closed after each use
      * @param withSuper also sets {@code super_read_only}
      * @param limit how long the statement may wait for locks
      */
     public static void set(
-            ServerGateway connection, ServerGateway second, boolean withSuper, Duration limit, Tasks tasks)
+            ServerGateway connection, ServerGateway secondConnection, boolean withSuper, Duration limit, Tasks tasks)
             throws ServerException {
-        ForcedReadOnly forced = new ForcedReadOnly(second, tasks, tasks.deadline(limit.dividedBy(2)));
+        ForcedReadOnly forced = new ForcedReadOnly(secondConnection, tasks, tasks.deadline(limit.dividedBy(2)));
         tasks.schedule(CHECK_INTERVAL, forced::releaseCommits);
         try {
             connection.setReadOnly(true, withSuper, limit);
@@ -67,16 +67,19 @@ public final class ForcedReadOnly {
 
     private void releaseCommits() {
         try {
-            if (mayRelease() && second.clients().isSetReadOnlyPending()) {
-                second.clients().disconnect();
+            if (mayRelease() && secondConnection.clients().isSetReadOnlyPending()) {
+                secondConnection.clients().disconnect();
                 if (mayRelease()) {
-                    second.setSemiSyncSource(false);
+                    secondConnection.setSemiSyncSource(false);
                 }
             }
         } catch (ServerException e) {
-            LOG.debug("Failed to kill the sessions that block read_only on {}: {}", second.key(), e.getMessage());
+            LOG.debug(
+                    "Failed to kill the sessions that block read_only on {}: {}",
+                    secondConnection.key(),
+                    e.getMessage());
         } finally {
-            second.close();
+            secondConnection.close();
         }
         if (mayRelease()) {
             tasks.schedule(CHECK_INTERVAL, this::releaseCommits);

@@ -20,7 +20,7 @@ final class GtidModes {
      * what the server has applied. The exception is a server whose last transaction in a replicated domain was local:
      * {@code current_pos} then names a GTID that no source has.
      */
-    static Set<String> kept(List<ReplicationChannel> channels, Optional<GtidSet> executed) {
+    static Set<String> channelsKeepingMode(List<ReplicationChannel> channels, Optional<GtidSet> executed) {
         return channels.stream()
                 .filter(channel -> channel.source().reattached().isValid() && channel.usesGtid())
                 .filter(channel -> !endsWithLocalTransaction(channel, executed))
@@ -29,9 +29,9 @@ final class GtidModes {
     }
 
     private static boolean endsWithLocalTransaction(ReplicationChannel channel, Optional<GtidSet> executed) {
-        return executed.orElse(null) instanceof MariaDbGtidSet own
+        return executed.orElse(null) instanceof MariaDbGtidSet executedSet
                 && channel.retrievedGtids().orElse(null) instanceof MariaDbGtidSet received
-                && own.position().lastGtids().stream()
+                && executedSet.position().lastGtids().stream()
                         .anyMatch(last -> received.domainIds().contains(last.domain()) && !received.contains(last));
     }
 }

@@ -54,7 +54,7 @@ final class HistoryReset {
         if (kept.equals(executed.get())) {
             return Optional.empty();
         }
-        Optional<String> storeFailure = stateStore.keep(key, kept);
+        Optional<String> storeFailure = stateStore.storeGtidsToRestore(key, kept);
         return storeFailure.isPresent()
                 ? storeFailure.map(why -> "failed to store the GTID set to restore: " + why)
                 : replace(kept);
@@ -91,7 +91,7 @@ final class HistoryReset {
         }
         GtidSet result = status.read().executed().orElse(present);
         if (result.contains(kept)) {
-            stateStore.finished(key);
+            stateStore.gtidsRestored(key);
             return Optional.empty();
         }
         return Optional.of("its gtid_executed is " + result.toLine() + " instead of " + kept.toLine());

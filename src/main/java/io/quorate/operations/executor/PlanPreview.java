@@ -54,7 +54,8 @@ public final class PlanPreview {
                     .flatMap(Member::instance)
                     .map(server -> step.accept(new StepSql(
                             server.version(),
-                            GtidModes.kept(server.channels(), server.gtid().executed()),
+                            GtidModes.channelsKeepingMode(
+                                    server.channels(), server.gtid().executed()),
                             source -> registeredName(source, topology))))
                     .orElse(List.of());
             lines.add(new Preview.Line(stage, step.key(), step.describe(), sql));

@@ -103,15 +103,15 @@ final class ReplicationStartCheck {
             return Optional.empty();
         }
         Deadline deadline = tasks.deadline(step.settleTime());
-        Optional<Predicate<ReplicationStatus>> proof = proof(first, channel);
-        while (proof.isPresent() && !deadline.isOver()) {
+        Optional<Predicate<ReplicationStatus>> progressTest = progressTest(first, channel);
+        while (progressTest.isPresent() && !deadline.isOver()) {
             tasks.sleep(StepCalls.POLL_INTERVAL);
             ReplicationStatus now = connection.readStatus();
             Optional<String> stopped = now.channel(step.channel()).flatMap(StepCalls::whyStopped);
             if (stopped.isPresent()) {
                 return stopped;
             }
-            proof = proof.filter(wanted -> !wanted.test(now));
+            progressTest = progressTest.filter(wanted -> !wanted.test(now));
         }
         return Optional.empty();
     }
@@ -120,7 +120,7 @@ final class ReplicationStartCheck {
      * Returns a predicate that becomes true once the replica has applied a transaction that it lacks now. Empty if the
      * replica lacks nothing, or if the source's position is unknown.
      */
-    private Optional<Predicate<ReplicationStatus>> proof(ReplicationStatus first, ReplicationChannel channel) {
+    private Optional<Predicate<ReplicationStatus>> progressTest(ReplicationStatus first, ReplicationChannel channel) {
         ServerGateway source = connections.to(channel.source());
         try {
             Optional<Predicate<ReplicationStatus>> byGtid = byGtid(first, source);

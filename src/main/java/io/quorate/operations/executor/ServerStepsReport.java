@@ -51,7 +51,7 @@ public record ServerStepsReport(ServerSteps serverSteps, List<StepReport> steps,
     }
 
     /** Describes the server's state for an operator: the steps that succeeded, failed and did not start. */
-    public String stateLeft() {
+    public String describeState() {
         List<StepReport> done = steps.stream().filter(s -> s.outcome().isDone()).toList();
         List<Step> notStarted =
                 serverSteps.steps().subList(steps.size(), serverSteps.steps().size());

@@ -24,7 +24,7 @@ final class ServerStepsRun {
      * leader without a majority steps down, and is less than the extra time that each step is allowed (twice
      * {@code Timeouts.grace}).
      */
-    private static final Duration MAX_DOUBT = Duration.ofSeconds(3);
+    private static final Duration LEADERSHIP_CONFIRMATION_TIMEOUT = Duration.ofSeconds(3);
 
     private final ServerSteps serverSteps;
     private final Shared shared;
@@ -136,7 +136,7 @@ final class ServerStepsRun {
      * waits up to {@code MAX_DOUBT} for it to end, because a half-finished plan is worse than a late plan.
      */
     private Optional<String> objection() {
-        Deadline deadline = tasks.deadline(MAX_DOUBT);
+        Deadline deadline = tasks.deadline(LEADERSHIP_CONFIRMATION_TIMEOUT);
         Optional<String> objection = shared.guard().objection();
         while (objection.isPresent() && shared.guard().isInDoubt() && !deadline.isOver()) {
             tasks.sleep(StepCalls.POLL_INTERVAL);
@@ -156,7 +156,8 @@ final class ServerStepsRun {
                             calls.wasFenced() ? new StepOutcome.Fenced(reason) : new StepOutcome.Failed(reason, false))
                     .orElseGet(StepOutcome::done);
         } catch (ServerException e) {
-            return new StepOutcome.Failed(String.valueOf(e.getMessage()), step.changesServer() && mayHaveHappened(e));
+            return new StepOutcome.Failed(
+                    String.valueOf(e.getMessage()), step.changesServer() && mayHaveTakenEffect(e));
         }
     }
 
@@ -164,7 +165,7 @@ final class ServerStepsRun {
      * Whether the statement may have taken effect despite the exception. A MySQL error number proves that the server
      * rejected the statement.
      */
-    private static boolean mayHaveHappened(ServerException e) {
+    private static boolean mayHaveTakenEffect(ServerException e) {
         return switch (e.failure().kind()) {
             case TIMEOUT, REFUSED -> true;
             case SERVER_ERROR -> e.errorNumber() == 0;

@@ -101,7 +101,7 @@ final class StepCalls implements Step.Visitor<StepCalls.Call> {
     private Optional<String> startWithLowTimeout(Step.StartReplication step) throws ServerException {
         long original = connection.netTimeout();
         boolean mayLower = original > ServerGateway.SHORT_CONNECT_TIMEOUT_SECONDS
-                && stateStore.keepNetTimeout(step.key(), original);
+                && stateStore.storeNetTimeout(step.key(), original);
         Optional<String> objection = guard.get();
         if (objection.isPresent()) {
             wasFenced = true;
@@ -143,17 +143,21 @@ final class StepCalls implements Step.Visitor<StepCalls.Call> {
                     .isPresent();
             Deadline deadline = tasks.deadline(step.timeout());
             while (true) {
-                Optional<GtidSet> has =
+                Optional<GtidSet> sourceExecuted =
                         connections.to(step.source()).readStatus().executed();
-                GtidSet needed = has.filter(all -> isMultiSource)
+                GtidSet needed = sourceExecuted
+                        .filter(all -> isMultiSource)
                         .map(all -> ClusterScope.comparableWith(wanted.get(), all))
                         .orElse(wanted.get());
-                if (has.filter(all -> all.contains(needed)).isPresent()) {
+                if (sourceExecuted.filter(all -> all.contains(needed)).isPresent()) {
                     return Optional.empty();
                 }
                 if (deadline.isOver()) {
                     return Optional.of(step.source() + " lacks "
-                            + has.map(needed::subtract).orElse(needed).toLine());
+                            + sourceExecuted
+                                    .map(needed::subtract)
+                                    .orElse(needed)
+                                    .toLine());
                 }
                 tasks.sleep(POLL_INTERVAL);
             }
@@ -194,7 +198,7 @@ final class StepCalls implements Step.Visitor<StepCalls.Call> {
             Optional<BinlogCoordinates> until = results.resolve(step.until());
             return until.isEmpty()
                     ? notRead(step.until())
-                    : new Alignment(connection, tasks, reasonToStopWaiting).run(step, until.get());
+                    : new RunUntilCall(connection, tasks, reasonToStopWaiting).run(step, until.get());
         };
     }
 
@@ -220,7 +224,7 @@ final class StepCalls implements Step.Visitor<StepCalls.Call> {
 
     private Set<String> channelsKeepingMode() throws ServerException {
         ReplicationStatus status = connection.readStatus();
-        return GtidModes.kept(status.channels(), status.executed());
+        return GtidModes.channelsKeepingMode(status.channels(), status.executed());
     }
 
     /** Whether the coordinates were read or matched by Quorate, not supplied by an operator. */
@@ -239,7 +243,7 @@ final class StepCalls implements Step.Visitor<StepCalls.Call> {
     }
 
     /**
-     * @param keepingMode the MariaDB channels that keep their {@code MASTER_USE_GTID} mode, from {@link GtidModes#kept}
+     * @param keepingMode the MariaDB channels that keep their {@code MASTER_USE_GTID} mode, from {@link GtidModes#channelsKeepingMode}
      */
     static Positioning positioning(Step.ChangeSource step, Set<String> keepingMode) {
         boolean keepsMode = step.positioning() == ReplicationChannel.Positioning.MARIADB_GTID
@@ -341,7 +345,7 @@ final class StepCalls implements Step.Visitor<StepCalls.Call> {
             if (now.filter(c -> c.source().equals(step.source())).isPresent()) {
                 return Optional.empty();
             }
-            Optional<String> objection = now.flatMap(channel -> progress(step, channel));
+            Optional<String> objection = now.flatMap(channel -> checkNothingApplied(step, channel));
             if (objection.isPresent()) {
                 return objection;
             }
@@ -358,7 +362,7 @@ final class StepCalls implements Step.Visitor<StepCalls.Call> {
      * Returns an error if the replica has applied events from its new source. The replica must not be moved back then,
      * because its former source would send those events again.
      */
-    private Optional<String> progress(ReturnToSource step, ReplicationChannel now) {
+    private Optional<String> checkNothingApplied(ReturnToSource step, ReplicationChannel now) {
         return results.startCoordinatesOf(step.key())
                 .filter(startCoordinates -> !startCoordinates.equals(now.executedCoordinates()))
                 .map(startCoordinates -> "it has since applied the binary log of " + now.source() + " from "

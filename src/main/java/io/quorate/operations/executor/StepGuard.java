@@ -10,7 +10,7 @@ import java.util.Optional;
 public interface StepGuard {
 
     /** A guard that allows every step. */
-    StepGuard OPEN = Optional::empty;
+    StepGuard ALLOW_ALL = Optional::empty;
 
     /** Why the step must not run; empty if it may. */
     Optional<String> objection();

@@ -16,18 +16,18 @@ public interface StepStateStore {
      *
      * @return why the set could not be stored; empty on success
      */
-    default Optional<String> keep(InstanceKey key, GtidSet kept) {
+    default Optional<String> storeGtidsToRestore(InstanceKey key, GtidSet kept) {
         return Optional.of("this plan has no store for step state");
     }
 
     /** The server's GTID set is restored, so the stored copy can be deleted. */
-    default void finished(InstanceKey key) {}
+    default void gtidsRestored(InstanceKey key) {}
 
     /**
      * Durably stores the replica's original {@code replica_net_timeout}. Returns false if that failed; the caller must
      * not lower the timeout then.
      */
-    default boolean keepNetTimeout(InstanceKey replica, long seconds) {
+    default boolean storeNetTimeout(InstanceKey replica, long seconds) {
         return false;
     }
 

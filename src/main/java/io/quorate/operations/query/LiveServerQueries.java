@@ -21,7 +21,7 @@ import io.quorate.operations.plan.PlanContext;
 import io.quorate.operations.plan.PlanningResult.Refusal;
 import io.quorate.operations.plan.RefusalCode;
 import io.quorate.operations.plan.gtid.GtidLogLocator;
-import io.quorate.operations.plan.gtid.LocateErrant;
+import io.quorate.operations.plan.gtid.LocateErrantGtids;
 import io.quorate.operations.run.OperationServices;
 import io.quorate.operations.run.TopologyProbe;
 import java.time.Duration;
@@ -62,7 +62,7 @@ public final class LiveServerQueries implements ServerQueries {
 
     @Override
     public CompletionStage<Checked<List<String>>> errantLogs(InstanceKey key) {
-        LocateErrant query = new LocateErrant(key);
+        LocateErrantGtids query = new LocateErrantGtids(key);
         return probeAndQuery(key, query::serversToProbe, (connections, planContext) -> {
             Checked<OracleGtidSet> wanted = query.errantGtids(planContext);
             return wanted.then(set -> search(connections.to(key).binaryLogs(), key, set));
@@ -189,7 +189,7 @@ public final class LiveServerQueries implements ServerQueries {
                 () -> {
                     try (ServerConnections connections = new ServerConnections(services.gateways())) {
                         Topology fresh = new TopologyProbe(connections, services.tasks())
-                                .at(known.get(), serversToProbe.apply(known.get()));
+                                .refresh(known.get(), serversToProbe.apply(known.get()));
                         return query.answer(
                                 connections,
                                 new PlanContext(

@@ -49,7 +49,7 @@ final class DataChecks {
                 refusal = checkEngines(clone.donor());
             } else if (step instanceof Step.ChangeSource change
                     && change.position().isEmpty()) {
-                refusal = checkOwnEvents(change, donors.getOrDefault(step.key(), step.key()));
+                refusal = checkSameServerId(change, donors.getOrDefault(step.key(), step.key()));
             }
             if (refusal.isPresent()) {
                 return refusal;
@@ -61,19 +61,20 @@ final class DataChecks {
     /**
      * Refuses if the replica would skip transactions that carry its own {@code server_id}.
      *
-     * @param holder the server whose data the replica will have when it connects: the clone donor if the plan clones,
+     * @param dataOrigin the server whose data the replica will have when it connects: the clone donor if the plan clones,
      *     otherwise the replica itself
      */
-    private Optional<Refusal> checkOwnEvents(Step.ChangeSource change, InstanceKey holder) {
+    private Optional<Refusal> checkSameServerId(Step.ChangeSource change, InstanceKey dataOrigin) {
         Optional<Instance> replica = instance(change.key());
         Optional<Instance> source = instance(change.source());
-        Optional<GtidSet> has = instance(holder).flatMap(server -> server.gtid().executed());
-        if (replica.isEmpty() || source.isEmpty() || has.isEmpty()) {
+        Optional<GtidSet> replicaExecuted =
+                instance(dataOrigin).flatMap(server -> server.gtid().executed());
+        if (replica.isEmpty() || source.isEmpty() || replicaExecuted.isEmpty()) {
             return Optional.empty();
         }
         try {
-            return new OwnEventsCheck(topology, key -> connections.to(key).binaryLogs(), tasks)
-                    .refusal(replica.get(), has.get(), source.get());
+            return new SameServerIdCheck(topology, key -> connections.to(key).binaryLogs(), tasks)
+                    .refusal(replica.get(), replicaExecuted.get(), source.get());
         } catch (ServerException e) {
             return Optional.of(new Refusal(
                     RefusalCode.UNREACHABLE,

@@ -72,25 +72,25 @@ public sealed interface OperationReport {
     }
 
     /** The stored result of an earlier request with the same ID. */
-    record Recalled(Operation operation, Ending was) implements Concluded {
+    record Recalled(Operation operation, Ending storedResult) implements Concluded {
         @Override
         public List<InstanceKey> moved() {
-            return was.moved();
+            return storedResult.moved();
         }
 
         @Override
         public SortedMap<InstanceKey, String> left() {
-            return was.left();
+            return storedResult.left();
         }
 
         @Override
         public SortedMap<InstanceKey, String> failed() {
-            return was.failed();
+            return storedResult.failed();
         }
 
         @Override
         public Optional<InstanceKey> chosen() {
-            return was.chosen();
+            return storedResult.chosen();
         }
     }
 
@@ -124,7 +124,8 @@ public sealed interface OperationReport {
         @Override
         public SortedMap<InstanceKey, String> failed() {
             SortedMap<InstanceKey, String> failed = new TreeMap<>();
-            report.failures().forEach(steps -> failed.merge(steps.key(), steps.stateLeft(), (a, b) -> a + "; " + b));
+            report.failures()
+                    .forEach(steps -> failed.merge(steps.key(), steps.describeState(), (a, b) -> a + "; " + b));
             return failed;
         }
 

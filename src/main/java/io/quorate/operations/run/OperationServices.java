@@ -17,7 +17,7 @@ import java.util.function.Supplier;
  * @param node this node's name
  * @param view the topologies as last probed
  * @param refresher probes a server on demand
- * @param rules supplies the current policy
+ * @param policySupplier supplies the current policy
  * @param tasks runs operations and their calls to servers
  * @param equivalences the equivalent coordinates that this node's operations have verified
  * @param swaps notified when two servers have swapped roles
@@ -28,7 +28,7 @@ public record OperationServices(
         ServerGateways gateways,
         View view,
         Refresher refresher,
-        Supplier<OperationPolicy> rules,
+        Supplier<OperationPolicy> policySupplier,
         Tasks tasks,
         EquivalenceRegistry equivalences,
         RoleSwaps swaps) {
@@ -40,26 +40,27 @@ public record OperationServices(
             ServerGateways gateways,
             View view,
             Refresher refresher,
-            Supplier<OperationPolicy> rules,
+            Supplier<OperationPolicy> policySupplier,
             Tasks tasks) {
-        this(node, log, gateways, view, refresher, rules, tasks, new EquivalenceRegistry(), RoleSwaps.UNTOLD);
+        this(node, log, gateways, view, refresher, policySupplier, tasks, new EquivalenceRegistry(), RoleSwaps.NONE);
     }
 
     /** The current policy. */
     public OperationPolicy policy() {
-        return rules.get();
+        return policySupplier.get();
     }
 
     /** A copy with this listener for role swaps. */
     public OperationServices withRoleSwaps(RoleSwaps listener) {
-        return new OperationServices(node, log, gateways, view, refresher, rules, tasks, equivalences, listener);
+        return new OperationServices(
+                node, log, gateways, view, refresher, policySupplier, tasks, equivalences, listener);
     }
 
     /** A listener for a replica that swaps roles with its source. Called on any thread; must not block. */
     @FunctionalInterface
     public interface RoleSwaps {
 
-        RoleSwaps UNTOLD = (promoted, demoted) -> CompletableFuture.completedFuture(null);
+        RoleSwaps NONE = (promoted, demoted) -> CompletableFuture.completedFuture(null);
 
         /**
          * Reports that {@code promoted} is now the source of {@code demoted}. The stage completes when the listener has

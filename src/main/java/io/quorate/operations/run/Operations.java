@@ -27,13 +27,13 @@ public final class Operations implements AutoCloseable {
     private record Running(Optional<String> id, OperationRequest request, CompletableFuture<OperationReport> report) {}
 
     private final OperationServices services;
-    private final OperationWork.Shared shared;
+    private final OperationRun.Shared shared;
     private final List<Running> running = new ArrayList<>();
     private volatile boolean isClosed;
 
     public Operations(OperationServices services) {
         this.services = services;
-        this.shared = new OperationWork.Shared(
+        this.shared = new OperationRun.Shared(
                 new Previews(),
                 new OperationProgress(),
                 ConcurrentHashMap.newKeySet(),
@@ -57,7 +57,7 @@ public final class Operations implements AutoCloseable {
             running.add(added);
         }
         var unused = services.tasks()
-                .fork(() -> new OperationWork(request, services, shared).run())
+                .fork(() -> new OperationRun(request, services, shared).run())
                 // Never retried, because it is unknown how far the operation got.
                 .exceptionally(failure -> new OperationReport.Broken(request.operation(), failure.toString()))
                 .thenAccept(report -> end(added, report));
@@ -65,9 +65,9 @@ public final class Operations implements AutoCloseable {
     }
 
     private static CompletionStage<OperationReport> join(Running earlier, String id, OperationRequest request) {
-        return OnceOnly.named(id, earlier.request()).equals(OnceOnly.named(id, request))
+        return RequestDeduplicator.toRequest(id, earlier.request()).equals(RequestDeduplicator.toRequest(id, request))
                 ? earlier.report().copy()
-                : CompletableFuture.completedFuture(OnceOnly.idReused(
+                : CompletableFuture.completedFuture(RequestDeduplicator.idReused(
                         request.operation(), id, earlier.request().operation().describe()));
     }
 

@@ -24,27 +24,28 @@ final class Previews {
 
     private static final int MAX_PREVIEWS = 200;
 
-    private final Map<String, Base> bases = new LinkedHashMap<>();
+    private final Map<String, StoredPreview> recentPreviews = new LinkedHashMap<>();
 
-    private record Base(String operation, List<String> lines) {}
+    private record StoredPreview(String operation, List<String> lines) {}
 
     /** A preview, with one line for the state of each server that it depends on. */
-    record Shown(Preview preview, List<String> basis) {}
+    record PreviewWithStates(Preview preview, List<String> serverStates) {}
 
-    Shown show(Operation operation, PlanningResult.Ready ready, Topology topology, OperationScope operationScope) {
-        List<String> basis = basis(topology, operationScope);
+    PreviewWithStates create(
+            Operation operation, PlanningResult.Ready ready, Topology topology, OperationScope operationScope) {
+        List<String> serverStates = serverStates(topology, operationScope);
         Preview preview = new Preview(
-                id(operation, ready, basis),
+                id(operation, ready, serverStates),
                 operation.describe(),
                 PlanPreview.lines(ready.plan(), topology),
                 PredictedTree.draw(topology, ready.prediction()),
                 ready.prediction().skipped(),
                 ready.prediction().risks());
-        return new Shown(preview, basis);
+        return new PreviewWithStates(preview, serverStates);
     }
 
     /** Returns one line for each probed server, with its source, positioning mode and replication thread states. */
-    private static List<String> basis(Topology topology, OperationScope operationScope) {
+    private static List<String> serverStates(Topology topology, OperationScope operationScope) {
         List<String> lines = new ArrayList<>();
         for (InstanceKey key : operationScope.probed()) {
             lines.add(topology.member(key).map(Previews::line).orElse(key + " is not known"));
@@ -63,21 +64,23 @@ final class Previews {
                 .orElse(member.key() + " has no source");
     }
 
-    private static String id(Operation operation, PlanningResult.Ready ready, List<String> basis) {
-        String text = operation.describe() + '\n' + ready.plan() + String.join("\n", basis);
+    private static String id(Operation operation, PlanningResult.Ready ready, List<String> serverStates) {
+        String text = operation.describe() + '\n' + ready.plan() + String.join("\n", serverStates);
         return PlanPreview.id(text);
     }
 
-    synchronized void keep(Shown shown) {
-        bases.put(shown.preview().planId(), new Base(shown.preview().operation(), shown.basis()));
-        if (bases.size() > MAX_PREVIEWS) {
-            bases.remove(bases.keySet().iterator().next());
+    synchronized void remember(PreviewWithStates previewWithStates) {
+        recentPreviews.put(
+                previewWithStates.preview().planId(),
+                new StoredPreview(previewWithStates.preview().operation(), previewWithStates.serverStates()));
+        if (recentPreviews.size() > MAX_PREVIEWS) {
+            recentPreviews.remove(recentPreviews.keySet().iterator().next());
         }
     }
 
     /** Explains why the current plan differs from the previewed plan with this ID. */
-    synchronized String changedSince(String planId, Shown now) {
-        Base before = bases.get(planId);
+    synchronized String changedSince(String planId, PreviewWithStates now) {
+        StoredPreview before = recentPreviews.get(planId);
         if (before == null) {
             return "plan '" + planId + "' is unknown on this node or has expired; the current plan is "
                     + now.preview().planId();
@@ -85,13 +88,14 @@ final class Previews {
         if (!before.operation().equals(now.preview().operation())) {
             return "plan " + planId + " is for a different operation: " + before.operation();
         }
-        List<String> is = new ArrayList<>(now.basis());
-        is.removeAll(before.lines());
-        List<String> was = new ArrayList<>(before.lines());
-        was.removeAll(now.basis());
+        List<String> currentStates = new ArrayList<>(now.serverStates());
+        currentStates.removeAll(before.lines());
+        List<String> previousStates = new ArrayList<>(before.lines());
+        previousStates.removeAll(now.serverStates());
         String changed = "the topology has changed since plan " + planId + " was shown: ";
-        return is.isEmpty() && was.isEmpty()
+        return currentStates.isEmpty() && previousStates.isEmpty()
                 ? changed + "other steps are needed now"
-                : changed + "it was: " + String.join("; ", was) + "; it is: " + String.join("; ", is);
+                : changed + "it was: " + String.join("; ", previousStates) + "; it is: "
+                        + String.join("; ", currentStates);
     }
 }

@@ -28,8 +28,8 @@ import org.slf4j.LoggerFactory;
  */
 public final class PseudoGtidInjector {
 
-    /** How often {@link #round()} is to be called. */
-    public static final Duration EVERY = Duration.ofSeconds(5);
+    /** How often {@link #injectAll()} is to be called. */
+    public static final Duration INJECTION_INTERVAL = Duration.ofSeconds(5);
 
     private static final Logger LOG = LoggerFactory.getLogger(PseudoGtidInjector.class);
     private static final Duration REPEAT_INTERVAL = Duration.ofMinutes(1);
@@ -54,7 +54,7 @@ public final class PseudoGtidInjector {
      * Starts writing a Pseudo-GTID entry on the primary of each cluster that needs Pseudo-GTID. Does not block; must
      * not be called concurrently.
      */
-    public void round() {
+    public void injectAll() {
         Map<InstanceKey, Topology> needed = new TreeMap<>();
         if (services.log().leadership().isLeader()) {
             for (Topology cluster : clusters.get()) {
@@ -104,7 +104,7 @@ public final class PseudoGtidInjector {
 
         private void write(Instance primary, String clusterName) throws ServerException {
             Instant now = services.tasks().instant();
-            if (isLongAgo(privilegeCheckedAt, now)) {
+            if (isDue(privilegeCheckedAt, now)) {
                 if (!PseudoGtidPrivilege.isGrantedBy(connection.binaryLogs().grants())) {
                     warn("the account has no DROP privilege ON _pseudo_gtid_.*: GRANT it, or set AutoPseudoGTID to"
                             + " false");
@@ -117,20 +117,20 @@ public final class PseudoGtidInjector {
                     .writePseudoGtid(PseudoGtidPattern.statement(now, primary.serverId(), random.getAsLong()));
             Optional<Instant> recordedAt = Optional.ofNullable(
                     services.log().state().registrations().injectedMarkers().get(clusterName));
-            if (isLongAgo(recordedAt, now)) {
+            if (isDue(recordedAt, now)) {
                 services.log()
                         .propose(new RecordInjectedPseudoGtid(clusterName, now))
                         .exceptionally(notCommitted -> null);
             }
         }
 
-        private static boolean isLongAgo(Optional<Instant> at, Instant now) {
+        private static boolean isDue(Optional<Instant> at, Instant now) {
             return at.isEmpty() || !now.isBefore(at.get().plus(REPEAT_INTERVAL));
         }
 
         private void warn(String why) {
             Instant now = services.tasks().instant();
-            if (isLongAgo(warnedAt, now)) {
+            if (isDue(warnedAt, now)) {
                 warnedAt = Optional.of(now);
                 LOG.warn("Pseudo-GTID injection failed [instance={}] {}", connection.key(), why);
             }

@@ -53,30 +53,30 @@ public record RequestRegistry(ReplicatedLog log, InstantSource clock, String nod
     }
 
     /** The result of registering a request. */
-    public sealed interface Found {}
+    public sealed interface Registration {}
 
     /** The request is now registered: run it, then call {@link RequestRegistry#end}. */
-    public record New() implements Found {}
+    public record New() implements Registration {}
 
     /** The same request was started earlier. */
-    public record Known(Entry entry) implements Found {}
+    public record AlreadyStarted(Entry entry) implements Registration {}
 
     /** The ID belongs to a different request. */
-    public record Another(Entry entry) implements Found {}
+    public record IdConflict(Entry entry) implements Registration {}
 
     /** An earlier registration of this request was just withdrawn. The client may repeat the request. */
-    public record Withdrawn() implements Found {}
+    public record Withdrawn() implements Registration {}
 
     /**
      * Registers the request. The stage fails in the same cases as {@link ReplicatedLog#propose}; the request must not
      * run then.
      */
-    public CompletionStage<Found> begin(Request request) {
+    public CompletionStage<Registration> begin(Request request) {
         OperationChange begin = new OperationChange.BeginOperation(
                 request.id(), request.what(), request.digest(), node, clock.instant());
         return log.propose(begin)
                 .thenApply(outcome -> outcome.isDone() ? new New() : recalled(request))
-                .whenComplete((found, failure) -> {
+                .whenComplete((registration, failure) -> {
                     if (failure != null) {
                         // The registration may have been committed despite the failure. Withdraw it, so that it does
                         // not block a retry.
@@ -85,12 +85,12 @@ public record RequestRegistry(ReplicatedLog log, InstantSource clock, String nod
                 });
     }
 
-    private Found recalled(Request request) {
+    private Registration recalled(Request request) {
         Optional<Entry> found = log.state().operations().find(request.id());
         if (found.isEmpty()) {
             return new Withdrawn();
         }
-        return request.matches(found.get()) ? new Known(found.get()) : new Another(found.get());
+        return request.matches(found.get()) ? new AlreadyStarted(found.get()) : new IdConflict(found.get());
     }
 
     /**

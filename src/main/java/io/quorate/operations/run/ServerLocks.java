@@ -41,14 +41,14 @@ final class ServerLocks implements StepGuard {
     private volatile Map<InstanceKey, Long> held = Map.of();
 
     private volatile Optional<Maintenance> borrowed = Optional.empty();
-    private final Set<Long> lent;
+    private final Set<Long> borrowedIds;
 
     /**
-     * @param lent the IDs of the maintenance records that are currently borrowed; shared by this node's operations, so
+     * @param borrowedIds the IDs of the maintenance records that are currently borrowed; shared by this node's operations, so
      *     that only one operation at a time uses each record
      */
-    ServerLocks(ReplicatedLog log, Tasks tasks, Set<Long> lent) {
-        this.lent = lent;
+    ServerLocks(ReplicatedLog log, Tasks tasks, Set<Long> borrowedIds) {
+        this.borrowedIds = borrowedIds;
         this.log = log;
         this.tasks = tasks;
     }
@@ -84,7 +84,7 @@ final class ServerLocks implements StepGuard {
     }
 
     Optional<Refusal> borrow(Maintenance record) {
-        if (!lent.add(record.id())) {
+        if (!borrowedIds.add(record.id())) {
             return Optional.of(new Refusal(
                     RefusalCode.LOCKED,
                     "another operation is running on " + record.key(),
@@ -95,7 +95,7 @@ final class ServerLocks implements StepGuard {
     }
 
     /** Describes each active lock on these servers, with its owner and reason. */
-    List<String> held(NavigableSet<InstanceKey> keys) {
+    List<String> describeActiveLocks(NavigableSet<InstanceKey> keys) {
         return active(keys).stream()
                 .map(lock -> lock.key() + " is in maintenance, by " + lock.owner() + ": " + lock.reason())
                 .toList();
@@ -151,7 +151,7 @@ final class ServerLocks implements StepGuard {
 
     /** Blocks until the locks are released. If that fails, they expire with their lease. */
     void release() {
-        borrowed.ifPresent(record -> lent.remove(record.id()));
+        borrowed.ifPresent(record -> borrowedIds.remove(record.id()));
         borrowed = Optional.empty();
         if (held.isEmpty()) {
             return;

@@ -29,13 +29,13 @@ record TagStateStore(OperationServices services, Topology topology) implements S
     private static final Duration COMMIT_TIMEOUT = Duration.ofSeconds(10);
 
     @Override
-    public Optional<String> keep(InstanceKey key, GtidSet kept) {
+    public Optional<String> storeGtidsToRestore(InstanceKey key, GtidSet kept) {
         LOG.info("resetting the GTID history [instance={}]; gtid_purged will be [{}]", key, kept.toLine());
         return commit(new MetadataChange.PutTag(key, ForgetErrant.KEPT_GTIDS_TAG, kept.toLine()));
     }
 
     @Override
-    public void finished(InstanceKey key) {
+    public void gtidsRestored(InstanceKey key) {
         commit(new MetadataChange.DeleteTag(key, ForgetErrant.KEPT_GTIDS_TAG))
                 .ifPresent(why -> LOG.info("failed to remove an obsolete tag [instance={}] {}", key, why));
     }

@@ -41,7 +41,7 @@ public record TopologyProbe(ServerConnections connections, Tasks tasks, Duration
      * Probes the given servers and returns the updated topology. Blocks for at most {@code limit}. An unreachable
      * server stays in the topology, with a failed last probe.
      */
-    public Topology at(Topology known, Collection<InstanceKey> keys) {
+    public Topology refresh(Topology known, Collection<InstanceKey> keys) {
         Instant began = tasks.instant();
         Deadline deadline = tasks.deadline(limit);
         Map<InstanceKey, CompletableFuture<Observation>> probes = new TreeMap<>();
@@ -72,7 +72,7 @@ public record TopologyProbe(ServerConnections connections, Tasks tasks, Duration
         }
         Observation seen =
                 member.observation().succeeded(withDerivedState(instance, member.instance()), began, tasks.instant());
-        return member.observation().shared().isPresent() || ClusterScope.isMultiSource(instance)
+        return member.observation().multiSource().isPresent() || ClusterScope.isMultiSource(instance)
                 ? seen.viewedAs(
                         ClusterScope.of(known).view(seen.instance().orElseThrow()),
                         member.observation().isHome())

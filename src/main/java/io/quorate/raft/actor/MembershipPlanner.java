@@ -302,7 +302,7 @@ final class MembershipPlanner {
      * This also holds for the very first list: a cluster that lost its first leader right after the bootstrap may be
      * given a different list before any list was recorded.
      */
-    boolean hasAppliedList(Configuration configuration, Optional<String> appliedList, long now) {
+    boolean canRecordList(Configuration configuration, Optional<String> appliedList, long now) {
         return shouldApplyList(configuration, appliedList, now) && matchesList(configuration);
     }
 

@@ -286,7 +286,7 @@ final class PeriodicTasks {
         Optional<MembershipChange> change = driver.planner().nextChange(state, appliedList, now);
         if (change.isPresent()) {
             startChange(change.get());
-        } else if (driver.planner().hasAppliedList(configuration, appliedList, now)) {
+        } else if (driver.planner().canRecordList(configuration, appliedList, now)) {
             proposeIfIdle(new LogCommand.NodeListApplied(driver.planner().listText()));
         }
     }

@@ -76,7 +76,7 @@ final class ChangeRules {
         if (progress == null || !progress.isAdmittedAs(member) || !isActive(step, member)) {
             return new Refusal(member.id() + " has not responded within an election timeout");
         }
-        if (!progress.catchUp.isCaughtUp(step.now, step.times.election())) {
+        if (!progress.catchUp.isCaughtUp(step.now, step.raftTimeouts.election())) {
             return new Refusal(member.id() + " lags: it has " + progress.match + " of "
                     + step.state.log().lastIndex() + " entries");
         }
@@ -117,7 +117,7 @@ final class ChangeRules {
         if (next.isMajority(member -> isActive(step, member))) {
             return new Next(next);
         }
-        boolean isNewLeader = step.now - step.leaderState().electedAt < step.times.election();
+        boolean isNewLeader = step.now - step.leaderState().electedAt < step.raftTimeouts.election();
         return new Refusal(
                 "afterwards only "
                         + next.voters().stream()
@@ -134,6 +134,6 @@ final class ChangeRules {
         return step.isSelf(member)
                 || (progress != null
                         && progress.isAdmittedAs(member)
-                        && progress.heardWithin(step.times.election(), step.now));
+                        && progress.heardWithin(step.raftTimeouts.election(), step.now));
     }
 }

@@ -52,7 +52,7 @@ final class Compaction {
             return usual;
         }
         long slowest = step.leaderState().peers.values().stream()
-                .filter(progress -> progress.heardWithin(step.times.election(), step.now))
+                .filter(progress -> progress.heardWithin(step.raftTimeouts.election(), step.now))
                 .mapToLong(progress -> progress.match + 1)
                 .min()
                 .orElse(usual);

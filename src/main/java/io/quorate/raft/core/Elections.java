@@ -96,7 +96,7 @@ final class Elections {
      * campaign, without counting its own vote, because it may be the only node that can win (thesis §4.2.2).
      */
     private static boolean mayCampaign(Step step) {
-        if (!Rollbacks.permits(step, LogPosition.endOf(step.state.log()))) {
+        if (!Rollbacks.mayVoteFor(step, LogPosition.endOf(step.state.log()))) {
             return false;
         }
         OptionalLong abstainUntil = step.state.abstainUntil;

@@ -23,7 +23,7 @@ final class ForwardedReads {
             refuse(step, context, state.forwardedReads.size() + " reads are waiting already");
         } else {
             state.forwardedReads.put(
-                    context, new ForwardedRead(step.now, step.now + TIMEOUT_FACTOR * step.times.election()));
+                    context, new ForwardedRead(step.now, step.now + TIMEOUT_FACTOR * step.raftTimeouts.election()));
             ask(step, state.leader.get(), context);
         }
     }
@@ -33,7 +33,7 @@ final class ForwardedReads {
      * valid even if the leader has changed since. A refused request is retried on a later tick.
      */
     static void onResponse(Step step, ReadIndexResponse response) {
-        long context = response.context() - step.state.readSalt;
+        long context = response.context() - step.state.readContextOffset;
         if (response.granted() && step.state.forwardedReads.remove(context) != null) {
             step.out.reads.add(new Output.ReadAnswer.Granted(context, response.index()));
         }
@@ -49,12 +49,13 @@ final class ForwardedReads {
                         step,
                         context,
                         "no leader has answered within "
-                                + Duration.ofNanos(TIMEOUT_FACTOR * step.times.election())
+                                + Duration.ofNanos(TIMEOUT_FACTOR * step.raftTimeouts.election())
                                         .toMillis() + " ms");
             } else if (step.isLeader()) {
                 step.state.forwardedReads.remove(context);
                 Reads.onReadIndex(step, context);
-            } else if (step.now - read.askedAt() >= 2 * step.times.heartbeat() && step.state.leader.isPresent()) {
+            } else if (step.now - read.askedAt() >= 2 * step.raftTimeouts.heartbeat()
+                    && step.state.leader.isPresent()) {
                 step.state.forwardedReads.put(context, new ForwardedRead(step.now, read.expiresAt()));
                 ask(step, step.state.leader.get(), context);
             }
@@ -62,7 +63,7 @@ final class ForwardedReads {
     }
 
     private static void ask(Step step, NodeId leader, long context) {
-        step.out.sendNow(leader, new ReadIndexRequest(step.state.term(), step.state.readSalt + context));
+        step.out.sendNow(leader, new ReadIndexRequest(step.state.term(), step.state.readContextOffset + context));
     }
 
     private static void refuse(Step step, long context, String reason) {

@@ -18,11 +18,12 @@ final class Heartbeats {
             startRound(step);
         }
         long quorumContactAt = leaderState.rounds.confirmedAt().orElse(leaderState.electedAt);
-        if (step.now - quorumContactAt > step.times.quorumTimeout() && step.now - leaderState.graceUntil >= 0) {
+        if (step.now - quorumContactAt > step.raftTimeouts.quorumTimeout() && step.now - leaderState.graceUntil >= 0) {
             Roles.stepDown(
                     step,
                     "no majority has answered for "
-                            + Duration.ofNanos(step.times.quorumTimeout()).toMillis() + " ms");
+                            + Duration.ofNanos(step.raftTimeouts.quorumTimeout())
+                                    .toMillis() + " ms");
         }
     }
 
@@ -30,7 +31,7 @@ final class Heartbeats {
     static void startRound(Step step) {
         LeaderState leaderState = step.leaderState();
         leaderState.rounds.begin(step.now);
-        leaderState.nextHeartbeatAt = step.now + step.times.heartbeat();
+        leaderState.nextHeartbeatAt = step.now + step.raftTimeouts.heartbeat();
         Reads.onRound(step);
         Transfers.onHeartbeat(step);
         leaderState.peers.forEach((id, progress) -> Replication.heartbeat(step, id, progress));
@@ -52,7 +53,7 @@ final class Heartbeats {
      * receives the heartbeat. A leader has no lease until an entry of its own term is committed, because until then its
      * commit index may be behind.
      */
-    static OptionalLong leaseUntil(MutableState state, Times times) {
+    static OptionalLong leaseUntil(MutableState state, RaftTimeouts raftTimeouts) {
         if (state.role != Role.LEADER) {
             return OptionalLong.empty();
         }
@@ -61,7 +62,7 @@ final class Heartbeats {
         if (from.isEmpty() || Transfers.isTimeoutNowSent(state) || state.commitIndex < leaderState.firstIndex) {
             return OptionalLong.empty();
         }
-        return OptionalLong.of(from.getAsLong() + times.lease());
+        return OptionalLong.of(from.getAsLong() + raftTimeouts.lease());
     }
 
     private static long ackedRound(Step step, Member member) {

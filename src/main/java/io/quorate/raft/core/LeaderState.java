@@ -32,7 +32,7 @@ final class LeaderState {
     /** The leader does not step down before this time, because responses may still be unread after a process pause. */
     long graceUntil;
     /** When the leader next checks for a member with a higher priority. */
-    long nextPreferenceAt;
+    long nextPriorityCheckAt;
 
     LeaderState(long firstIndex, long electedAt) {
         this(firstIndex, electedAt, new TreeMap<>(), new Rounds(), new ArrayList<>());
@@ -60,7 +60,7 @@ final class LeaderState {
         copy.nextHeartbeatAt = nextHeartbeatAt;
         copy.awaitedByFollowers = awaitedByFollowers;
         copy.graceUntil = graceUntil;
-        copy.nextPreferenceAt = nextPreferenceAt;
+        copy.nextPriorityCheckAt = nextPriorityCheckAt;
         return copy;
     }
 }

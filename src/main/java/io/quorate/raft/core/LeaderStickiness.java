@@ -21,14 +21,14 @@ final class LeaderStickiness {
         }
         return step.isLeader()
                 || (state.leaderHeardAt.isPresent()
-                        && step.now - state.leaderHeardAt.getAsLong() < step.times.election());
+                        && step.now - state.leaderHeardAt.getAsLong() < step.raftTimeouts.election());
     }
 
     /**
      * A restarted node has forgotten when it last heard from a leader, so it must not vote for one election timeout.
      */
     static boolean isSoonAfterStart(Step step) {
-        return step.now - step.state.startedAt < step.times.election();
+        return step.now - step.state.startedAt < step.raftTimeouts.election();
     }
 
     /**

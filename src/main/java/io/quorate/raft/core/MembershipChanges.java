@@ -20,12 +20,12 @@ final class MembershipChanges {
         if (isPending(step, request.number())) {
             return;
         }
-        Optional<String> obstacle = obstacle(step);
+        Optional<String> obstacle = failureReason(step);
         if (obstacle.isPresent()) {
             step.out.changes.add(new Output.ChangeAnswer.Failed(request.number(), obstacle.get(), false));
             return;
         }
-        Optional<String> blocker = uncommittedObstacle(step);
+        Optional<String> blocker = deferralReason(step);
         if (blocker.isPresent()) {
             defer(step, request.number(), blocker.get());
             return;
@@ -95,14 +95,14 @@ final class MembershipChanges {
                         .isPresent();
     }
 
-    private static Optional<String> obstacle(Step step) {
+    private static Optional<String> failureReason(Step step) {
         if (!step.isLeader()) {
             return Optional.of(step.notLeaderReason());
         }
         return step.state.transfer.isPresent() ? Optional.of("leadership is being transferred") : Optional.empty();
     }
 
-    private static Optional<String> uncommittedObstacle(Step step) {
+    private static Optional<String> deferralReason(Step step) {
         MutableState state = step.state;
         if (state.commitIndex < step.leaderState().firstIndex) {
             return Optional.of("the leader has not committed an entry in its term yet");

@@ -81,7 +81,7 @@ final class MutableState {
      * A random offset that is added to the request number of each read-index request that this node sends. It keeps a
      * response to a request from before a restart from matching a current request.
      */
-    long readSalt;
+    long readContextOffset;
 
     long random;
 
@@ -125,7 +125,7 @@ final class MutableState {
         copy.campaignRound = campaignRound;
         copy.leaderState = leaderState.map(LeaderState::copy);
         copy.transfer = transfer;
-        copy.readSalt = readSalt;
+        copy.readContextOffset = readContextOffset;
         copy.random = random;
         return copy;
     }

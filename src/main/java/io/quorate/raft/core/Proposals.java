@@ -18,7 +18,7 @@ final class Proposals {
         List<Entry> entries = new ArrayList<>();
         long bytes = pendingBytes(state);
         for (Input.Proposal proposal : propose.proposals()) {
-            Optional<String> obstacle = obstacle(step, entries.size(), bytes);
+            Optional<String> obstacle = refusalReason(step, entries.size(), bytes);
             if (obstacle.isPresent()) {
                 step.out.proposed.add(
                         new Output.Proposed.Refused(proposal.number(), obstacle.get(), otherLeader(step)));
@@ -43,7 +43,7 @@ final class Proposals {
         return state.leaderState.isEmpty() ? 0 : (int) (state.log().lastIndex() - firstPending(state) + 1);
     }
 
-    private static Optional<String> obstacle(Step step, int batched, long bytes) {
+    private static Optional<String> refusalReason(Step step, int batched, long bytes) {
         if (!step.isLeader()) {
             return Optional.of(step.notLeaderReason());
         }

@@ -25,13 +25,13 @@ import java.util.Optional;
 public final class RaftCore {
 
     private final RaftSettings settings;
-    private final Times times;
+    private final RaftTimeouts raftTimeouts;
     private final NodeId self;
     private final Incarnation incarnation;
 
     public RaftCore(RaftSettings settings, NodeId self, Incarnation incarnation) {
         this.settings = settings;
-        this.times = Times.of(settings);
+        this.raftTimeouts = RaftTimeouts.of(settings);
         this.self = self;
         this.incarnation = incarnation;
     }
@@ -50,15 +50,15 @@ public final class RaftCore {
         state.appliedIndex = durable.snapshotIndex();
         state.startedAt = nowNanos;
         state.tickedAt = nowNanos;
-        state.readSalt = Randomness.number(Randomness.next(seed));
+        state.readContextOffset = Randomness.number(Randomness.next(seed));
         state.random = Randomness.next(seed) ^ self.text().hashCode();
-        Step step = new Step(settings, times, self, incarnation, nowNanos, state);
+        Step step = new Step(settings, raftTimeouts, self, incarnation, nowNanos, state);
         if (isOnlyVoter(step)) {
             state.electionDeadline = nowNanos;
         } else {
             step.resetElectionDeadline();
         }
-        return new RaftState(state, times, self, incarnation);
+        return new RaftState(state, raftTimeouts, self, incarnation);
     }
 
     /**
@@ -69,7 +69,7 @@ public final class RaftCore {
      */
     public Transition step(RaftState state, long nowNanos, Input input) {
         MutableState before = state.unsafeState();
-        Step step = new Step(settings, times, self, incarnation, nowNanos, state.copy());
+        Step step = new Step(settings, raftTimeouts, self, incarnation, nowNanos, state.copy());
         accept(step, input);
         Reads.process(step);
         Replication.flush(step);
@@ -201,7 +201,7 @@ public final class RaftCore {
         }
         Invariants.check(before, state);
         Output output = step.out.build(state.token, applyTo, leadershipChange(step, before));
-        return new Transition(new RaftState(state, times, self, incarnation), output);
+        return new Transition(new RaftState(state, raftTimeouts, self, incarnation), output);
     }
 
     private static Optional<Output.Leadership> leadershipChange(Step step, MutableState before) {

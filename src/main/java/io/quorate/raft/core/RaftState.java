@@ -20,13 +20,13 @@ import java.util.TreeMap;
 public final class RaftState {
 
     private final MutableState state;
-    private final Times times;
+    private final RaftTimeouts raftTimeouts;
     private final NodeId self;
     private final Incarnation incarnation;
 
-    RaftState(MutableState state, Times times, NodeId self, Incarnation incarnation) {
+    RaftState(MutableState state, RaftTimeouts raftTimeouts, NodeId self, Incarnation incarnation) {
         this.state = state;
-        this.times = times;
+        this.raftTimeouts = raftTimeouts;
         this.self = self;
         this.incarnation = incarnation;
     }
@@ -130,7 +130,7 @@ public final class RaftState {
      * same rate. Empty unless this node is a leader with a lease.
      */
     public OptionalLong leaseUntilNanos() {
-        return Heartbeats.leaseUntil(state, times);
+        return Heartbeats.leaseUntil(state, raftTimeouts);
     }
 
     /** Whether this node holds the leader's lease at the given time ({@link #leaseUntilNanos}). */
@@ -226,7 +226,7 @@ public final class RaftState {
                 progress.next,
                 progress.mode.name().toLowerCase(Locale.ROOT),
                 progress.messagesInFlight(),
-                progress.catchUp.isCaughtUp(state.tickedAt, times.election()),
+                progress.catchUp.isCaughtUp(state.tickedAt, raftTimeouts.election()),
                 progress.heardAt);
     }
 }

@@ -83,7 +83,7 @@ final class Reads {
 
     /** Lease reads rely on clock rates, so they must be enabled in the settings (thesis §6.4.1). */
     private static boolean hasLease(Step step) {
-        OptionalLong until = Heartbeats.leaseUntil(step.state, step.times);
+        OptionalLong until = Heartbeats.leaseUntil(step.state, step.raftTimeouts);
         return step.settings.leaseReads() && until.isPresent() && step.now - until.getAsLong() < 0;
     }
 

@@ -43,7 +43,7 @@ final class Replication {
     /** Sends a heartbeat: the next probe in probe mode, and otherwise a request without entries. */
     static void heartbeat(Step step, NodeId id, Progress progress) {
         progress.probing = false;
-        if (progress.mode == Progress.Mode.REPLICATE && !progress.heardWithin(step.times.election(), step.now)) {
+        if (progress.mode == Progress.Mode.REPLICATE && !progress.heardWithin(step.raftTimeouts.election(), step.now)) {
             progress.probe(progress.match + 1);
         }
         if (progress.mode == Progress.Mode.PROBE && canSendFrom(step, progress.next)) {
@@ -52,7 +52,7 @@ final class Replication {
         }
         Log log = step.state.log();
         boolean mayBeLost =
-                progress.isStalled(2 * step.times.heartbeat(), step.now) && canSendFrom(step, progress.next);
+                progress.isStalled(2 * step.raftTimeouts.heartbeat(), step.now) && canSendFrom(step, progress.next);
         long prevIndex = mayBeLost ? progress.next - 1 : progress.match;
         send(step, id, progress, log.termAt(prevIndex).isPresent() ? prevIndex : 0, List.of());
     }
@@ -103,7 +103,7 @@ final class Replication {
         boolean isAdmitted = progress.incarnation
                 .filter(known -> step.isAdmitted(from, known))
                 .isPresent();
-        if (isOtherIncarnation && isAdmitted && progress.heardWithin(step.times.election(), step.now)) {
+        if (isOtherIncarnation && isAdmitted && progress.heardWithin(step.raftTimeouts.election(), step.now)) {
             return false;
         }
         progress.heardFrom(incarnation, step.now);
@@ -121,7 +121,7 @@ final class Replication {
             progress.matchRound = step.leaderState().rounds.current();
         }
         progress.matched(index, step.now);
-        progress.catchUp = progress.catchUp.onMatch(progress.match, last, step.now, step.times.election());
+        progress.catchUp = progress.catchUp.onMatch(progress.match, last, step.now, step.raftTimeouts.election());
         if (progress.mode == Progress.Mode.PROBE) {
             progress.replicate();
         } else if (progress.mode == Progress.Mode.SNAPSHOT && canSendFrom(step, progress.match + 1)) {
@@ -191,7 +191,7 @@ final class Replication {
 
     /** Starts a snapshot transfer only if the peer has responded recently. */
     private static void offerSnapshot(Step step, NodeId id, Progress progress) {
-        if (progress.heardWithin(step.times.election(), step.now)) {
+        if (progress.heardWithin(step.raftTimeouts.election(), step.now)) {
             progress.awaitSnapshot();
             step.out.sendSnapshot.add(id);
         }
@@ -199,8 +199,8 @@ final class Replication {
 
     /** Sends one message, then waits for the response or the next heartbeat. An unreachable peer gets no entries. */
     private static void probe(Step step, NodeId id, Progress progress) {
-        boolean silent = !progress.heardWithin(step.times.election(), step.now)
-                && step.now - step.leaderState().electedAt > step.times.election();
+        boolean silent = !progress.heardWithin(step.raftTimeouts.election(), step.now)
+                && step.now - step.leaderState().electedAt > step.raftTimeouts.election();
         progress.probing = true;
         send(step, id, progress, progress.next - 1, silent ? List.of() : batch(step, progress.next));
     }

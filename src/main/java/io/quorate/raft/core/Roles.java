@@ -60,7 +60,7 @@ final class Roles {
         state.votes.clear();
         state.campaignRound = OptionalLong.empty();
         step.out.leadershipReason = reason;
-        leaderState.nextPreferenceAt = step.now + Transfers.PRIORITY_CHECK_TIMEOUTS * step.times.election();
+        leaderState.nextPriorityCheckAt = step.now + Transfers.PRIORITY_CHECK_TIMEOUTS * step.raftTimeouts.election();
         Replication.addPeers(step);
         append(step, first);
         Heartbeats.startRound(step);

@@ -17,14 +17,14 @@ import java.util.Optional;
 final class Rollbacks {
 
     /** How many election timeouts a started node waits for the reports of all voters, some of which may be down. */
-    static final int WAIT_FOR_REPORTS = 3;
+    static final int REPORT_WAIT_TIMEOUTS = 3;
 
     /**
      * For this many election timeouts after its start, a node votes only for a candidate whose log is as up to date as
      * the best log that a voter has reported. The restriction expires because the node with the best log may be unable
      * to win.
      */
-    static final int WAIT_FOR_LONGEST_LOG = 6;
+    static final int LONGEST_LOG_WAIT_TIMEOUTS = 6;
 
     private Rollbacks() {}
 
@@ -109,7 +109,7 @@ final class Rollbacks {
      * A candidate that lacks a committed entry can win only with the vote of a node that has lost that entry, so
      * refusing this candidate delays no valid election.
      */
-    static boolean permits(Step step, LogPosition last) {
+    static boolean mayVoteFor(Step step, LogPosition last) {
         MutableState state = step.state;
         if (last.isBefore(state.committedElsewhere)) {
             return false;
@@ -119,8 +119,9 @@ final class Rollbacks {
         }
         Rejoin rejoin = state.rejoin.get();
         long waited = step.now - rejoin.since();
-        return (waited >= WAIT_FOR_REPORTS * step.times.election() || hasAllReports(step, rejoin))
-                && (waited >= WAIT_FOR_LONGEST_LOG * step.times.election() || !last.isBefore(rejoin.longest()));
+        return (waited >= REPORT_WAIT_TIMEOUTS * step.raftTimeouts.election() || hasAllReports(step, rejoin))
+                && (waited >= LONGEST_LOG_WAIT_TIMEOUTS * step.raftTimeouts.election()
+                        || !last.isBefore(rejoin.longest()));
     }
 
     private static boolean hasAllReports(Step step, Rejoin rejoin) {

@@ -16,7 +16,7 @@ final class Step {
     private static final int MAX_SPREAD = 4;
 
     final RaftSettings settings;
-    final Times times;
+    final RaftTimeouts raftTimeouts;
     final NodeId self;
     final Incarnation incarnation;
     final long now;
@@ -25,9 +25,15 @@ final class Step {
     /** Whether the step's input is a tick. */
     boolean isTick;
 
-    Step(RaftSettings settings, Times times, NodeId self, Incarnation incarnation, long now, MutableState state) {
+    Step(
+            RaftSettings settings,
+            RaftTimeouts raftTimeouts,
+            NodeId self,
+            Incarnation incarnation,
+            long now,
+            MutableState state) {
         this.settings = settings;
-        this.times = times;
+        this.raftTimeouts = raftTimeouts;
         this.self = self;
         this.incarnation = incarnation;
         this.now = now;
@@ -126,7 +132,7 @@ final class Step {
      */
     void resetElectionDeadline() {
         state.random = Randomness.next(state.random);
-        long spread = times.election() * Math.min(Math.max(state.campaigns, 1), MAX_SPREAD);
-        state.electionDeadline = now + times.election() + Randomness.below(spread, state.random);
+        long spread = raftTimeouts.election() * Math.min(Math.max(state.campaigns, 1), MAX_SPREAD);
+        state.electionDeadline = now + raftTimeouts.election() + Randomness.below(spread, state.random);
     }
 }

@@ -8,7 +8,7 @@ final class Ticks {
     static void onTick(Step step) {
         MutableState state = step.state;
         step.isTick = true;
-        if (step.now - state.tickedAt > step.times.election() / 2) {
+        if (step.now - state.tickedAt > step.raftTimeouts.election() / 2) {
             onPause(step);
         }
         state.tickedAt = step.now;
@@ -24,7 +24,7 @@ final class Ticks {
      * have been read.
      */
     private static void onPause(Step step) {
-        long graceUntil = step.now + 2 * step.times.heartbeat();
+        long graceUntil = step.now + 2 * step.raftTimeouts.heartbeat();
         step.state.leaderState.ifPresent(leaderState -> {
             leaderState.rounds.invalidateLease();
             leaderState.graceUntil = graceUntil;

@@ -35,7 +35,7 @@ final class TransferTargets {
                 .orElse(0);
         return active(step)
                 .filter(member -> member.priority() > ownPriority && !step.state.avoided.contains(member.id()))
-                .filter(member -> progress(step, member).catchUp.isCaughtUp(step.now, step.times.election()))
+                .filter(member -> progress(step, member).catchUp.isCaughtUp(step.now, step.raftTimeouts.election()))
                 .max(Comparator.comparingInt(Member::priority)
                         .thenComparingLong(member -> progress(step, member).match))
                 .map(Member::id);
@@ -56,7 +56,8 @@ final class TransferTargets {
     }
 
     private static Stream<Member> active(Step step) {
-        return eligible(step).filter(member -> progress(step, member).heardWithin(step.times.election(), step.now));
+        return eligible(step)
+                .filter(member -> progress(step, member).heardWithin(step.raftTimeouts.election(), step.now));
     }
 
     private static Stream<Member> eligible(Step step) {

@@ -137,7 +137,12 @@ final class Transfers {
 
     private static void begin(Step step, Optional<Long> number, NodeId target, boolean stepDown) {
         step.state.transfer = Optional.of(new Transfer(
-                number, step.state.term(), target, step.now + step.times.election(), OptionalLong.empty(), stepDown));
+                number,
+                step.state.term(),
+                target,
+                step.now + step.raftTimeouts.election(),
+                OptionalLong.empty(),
+                stepDown));
         onProgress(step);
     }
 
@@ -151,7 +156,7 @@ final class Transfers {
     private static void onDeadline(Step step, Transfer transfer) {
         MutableState state = step.state;
         boolean isLeader = step.isLeader() && state.term() == transfer.term();
-        if (!isLeader && step.now - transfer.deadline() < 2 * step.times.election()) {
+        if (!isLeader && step.now - transfer.deadline() < 2 * step.raftTimeouts.election()) {
             return;
         }
         state.transfer = Optional.empty();
@@ -174,7 +179,7 @@ final class Transfers {
      */
     private static void cancel(Step step, Transfer transfer) {
         LeaderState leaderState = step.leaderState();
-        leaderState.nextPreferenceAt = step.now + 10 * PRIORITY_CHECK_TIMEOUTS * step.times.election();
+        leaderState.nextPriorityCheckAt = step.now + 10 * PRIORITY_CHECK_TIMEOUTS * step.raftTimeouts.election();
         transfer.lastRound().ifPresent(leaderState.rounds::skipTo);
         Heartbeats.startRound(step);
         step.state.heardRound = HeardRound.of(step.state.term(), leaderState.rounds.current());
@@ -191,10 +196,10 @@ final class Transfers {
      * Periodically transfers leadership to a caught-up voter with a higher priority. Safety does not depend on this.
      */
     private static void transferByPriority(Step step) {
-        if (!step.isLeader() || step.now - step.leaderState().nextPreferenceAt < 0) {
+        if (!step.isLeader() || step.now - step.leaderState().nextPriorityCheckAt < 0) {
             return;
         }
-        step.leaderState().nextPreferenceAt = step.now + PRIORITY_CHECK_TIMEOUTS * step.times.election();
+        step.leaderState().nextPriorityCheckAt = step.now + PRIORITY_CHECK_TIMEOUTS * step.raftTimeouts.election();
         if (step.leaderState().change.isEmpty() && step.state.commitIndex >= step.leaderState().firstIndex) {
             TransferTargets.preferred(step).ifPresent(id -> begin(step, Optional.empty(), id, false));
         }

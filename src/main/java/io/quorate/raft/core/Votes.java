@@ -17,7 +17,7 @@ final class Votes {
     private Votes() {}
 
     static void onRequest(Step step, NodeId from, VoteRequest request) {
-        if (!Rollbacks.permits(step, new LogPosition(request.lastTerm(), request.lastIndex()))) {
+        if (!Rollbacks.mayVoteFor(step, new LogPosition(request.lastTerm(), request.lastIndex()))) {
             step.out.sendNow(from, new VoteResponse(step.state.term(), request.preVote(), false));
         } else if (request.preVote()) {
             onPreVote(step, from, request);

@@ -75,7 +75,7 @@ public final class IsolationRules {
                 cluster.member(repair.primary()).filter(Member::isCoPrimary).isPresent();
         if (!repair.fence().stillHolds(server)
                 || (server.isReplica() && !isCoPrimary)
-                || others.stream().anyMatch(other -> isRival(other, server))) {
+                || others.stream().anyMatch(other -> isOtherWritablePrimary(other, server))) {
             return Verdict.OBSOLETE;
         }
         boolean hasRemoteReplica = others.stream()
@@ -84,7 +84,7 @@ public final class IsolationRules {
         return hasRemoteReplica ? Verdict.MAKE_WRITABLE : Verdict.WAIT;
     }
 
-    private static boolean isRival(Instance other, Instance primary) {
+    private static boolean isOtherWritablePrimary(Instance other, Instance primary) {
         return !other.isReadOnly()
                 && !other.isBinlogServer()
                 && (!other.isReplica() || primary.upstream().equals(Optional.of(other.key())));

@@ -20,7 +20,7 @@ import java.util.concurrent.CompletionStage;
 /** Finds out what blocks replicas, such as a backup's lock. A replica that does not answer in time counts as not blocked. */
 public final class Blockages {
 
-    private static final Duration LIMIT = Duration.ofSeconds(3);
+    private static final Duration QUERY_TIMEOUT = Duration.ofSeconds(3);
 
     private Blockages() {}
 
@@ -39,7 +39,7 @@ public final class Blockages {
     /** Queries the replicas in parallel, on the recovery's own connections. */
     public static Map<InstanceKey, Blockage> find(Collection<ReplicaPosition> replicas, RecoveryContext context) {
         Tasks tasks = context.tasks();
-        Deadline deadline = tasks.deadline(LIMIT);
+        Deadline deadline = tasks.deadline(QUERY_TIMEOUT);
         Map<InstanceKey, CompletionStage<Optional<Blockage>>> queries = new LinkedHashMap<>();
         for (ReplicaPosition replica : replicas) {
             ServerGateway server = context.connections().to(replica.key());

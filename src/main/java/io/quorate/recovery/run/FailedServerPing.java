@@ -17,13 +17,13 @@ import java.util.concurrent.RejectedExecutionException;
 public final class FailedServerPing implements AutoCloseable {
 
     /** How long to wait for each single reply of a distant server. */
-    private static final Duration REPLY_LIMIT = Duration.ofMillis(400);
+    private static final Duration REPLY_TIMEOUT = Duration.ofMillis(400);
 
     /** A nearby server answers within this time, connecting included. */
-    private static final Duration NEARBY_LIMIT = Duration.ofMillis(250);
+    private static final Duration NEARBY_TIMEOUT = Duration.ofMillis(250);
 
     /** How long a ping to a hung server stays in flight. */
-    private static final Duration PING_LIMIT = Duration.ofSeconds(10);
+    private static final Duration PING_TIMEOUT = Duration.ofSeconds(10);
 
     private final ServerGateway server;
     private final Tasks tasks;
@@ -48,14 +48,14 @@ public final class FailedServerPing implements AutoCloseable {
      */
     public boolean isReachable() {
         CompletableFuture<Boolean> current = currentPing();
-        Duration wait = leftOfNearbyLimit();
+        Duration wait = remainingNearbyTimeout();
         do {
             if (wait.toMillis() > 0) {
                 tasks.waitFor(current, wait);
             }
             wait = isUnsent
-                    ? NEARBY_LIMIT
-                    : server.replyWaitTime().map(REPLY_LIMIT::minus).orElseGet(this::leftOfNearbyLimit);
+                    ? NEARBY_TIMEOUT
+                    : server.replyWaitTime().map(REPLY_TIMEOUT::minus).orElseGet(this::remainingNearbyTimeout);
         } while (!current.isDone() && wait.toMillis() > 0);
         return current.getNow(false);
     }
@@ -85,15 +85,15 @@ public final class FailedServerPing implements AutoCloseable {
         sentNanos = tasks.nanoTime();
         isUnsent = false;
         try {
-            server.ping(PING_LIMIT);
+            server.ping(PING_TIMEOUT);
             return true;
         } catch (ServerException stillDown) {
             return false;
         }
     }
 
-    private Duration leftOfNearbyLimit() {
-        return NEARBY_LIMIT.minusNanos(tasks.nanoTime() - sentNanos);
+    private Duration remainingNearbyTimeout() {
+        return NEARBY_TIMEOUT.minusNanos(tasks.nanoTime() - sentNanos);
     }
 
     @Override

@@ -59,7 +59,7 @@ public final class FenceAttempt {
             return false;
         }
         timeline.accept((isReadOnly ? "read-only, but not fully fenced: " : "not set read-only: ")
-                + report.failures().get(0).stateLeft());
+                + report.failures().get(0).describeState());
         return true;
     }
 

@@ -37,7 +37,7 @@ public record LoweredTimeouts(ReplicatedLog log, Tasks tasks) implements StepSta
      */
     public <T> T during(ServerGateway server, LoweringCall<T> call) throws ServerException {
         long original = server.netTimeout();
-        boolean isKept = !isLoweredValue(original) && keepNetTimeout(server.key(), original);
+        boolean isKept = !isLoweredValue(original) && storeNetTimeout(server.key(), original);
         T result = call.run();
         if (isKept) {
             netTimeoutRestored(server.key());
@@ -46,7 +46,7 @@ public record LoweredTimeouts(ReplicatedLog log, Tasks tasks) implements StepSta
     }
 
     @Override
-    public boolean keepNetTimeout(InstanceKey replica, long seconds) {
+    public boolean storeNetTimeout(InstanceKey replica, long seconds) {
         CompletionStage<Boolean> isCommitted = log.propose(
                         new MetadataChange.PutTag(replica, LoweredTimeout.TAG, Long.toString(seconds)))
                 .handle((outcome, failure) -> failure == null && outcome.isDone());

@@ -27,7 +27,7 @@ public final class Progress {
     }
 
     /** Records a replica that could not be repointed to the successor. */
-    public void lose(InstanceKey key, String reason) {
+    public void addLostReplica(InstanceKey key, String reason) {
         lost.put(key, reason);
     }
 

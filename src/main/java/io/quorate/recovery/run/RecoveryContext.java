@@ -171,7 +171,7 @@ public final class RecoveryContext implements AutoCloseable {
 
     /** Returns the topology with new observations of these servers, probed in parallel on the recovery's connections. */
     public Topology refresh(Topology known, Collection<InstanceKey> keys, Duration limit) {
-        return new TopologyProbe(connections, tasks, limit).at(known, keys);
+        return new TopologyProbe(connections, tasks, limit).refresh(known, keys);
     }
 
     /**

@@ -53,7 +53,7 @@ record MetadataImport(ImportDraft draft, boolean replace, Values settings, Insta
         }
     }
 
-    private ServerMetadata notes() {
+    private ServerMetadata metadata() {
         return draft.state().notes();
     }
 
@@ -80,7 +80,7 @@ record MetadataImport(ImportDraft draft, boolean replace, Values settings, Insta
         merge(
                 Kind.DOWNTIMES,
                 "downtime of " + key,
-                Optional.ofNullable(notes().downtimes().get(key))
+                Optional.ofNullable(metadata().downtimes().get(key))
                         .filter(stored -> stored.isActiveAt(now))
                         .map(stored -> stored.ends().equals(downtime.ends())
                                 && stored.reason().equals(downtime.reason())),
@@ -97,7 +97,7 @@ record MetadataImport(ImportDraft draft, boolean replace, Values settings, Insta
         merge(
                 Kind.MAINTENANCES,
                 "maintenance of " + key,
-                Optional.ofNullable(notes().maintenances().get(key))
+                Optional.ofNullable(metadata().maintenances().get(key))
                         .filter(stored -> stored.isActiveAt(now))
                         .map(stored -> true),
                 new MetadataChange.BeginMaintenance(
@@ -119,7 +119,7 @@ record MetadataImport(ImportDraft draft, boolean replace, Values settings, Insta
         merge(
                 Kind.PROMOTION_RULES,
                 "promotion rule of " + key,
-                Optional.ofNullable(notes().candidates().get(key))
+                Optional.ofNullable(metadata().candidates().get(key))
                         .filter(stored -> stored.rule() != rule.rule()
                                 || !stored.registeredAt().isBefore(rule.registeredAt()))
                         .map(stored -> stored.rule() == rule.rule()),
@@ -132,7 +132,7 @@ record MetadataImport(ImportDraft draft, boolean replace, Values settings, Insta
         merge(
                 Kind.TAGS,
                 "tag " + tag.name() + " of " + key,
-                Optional.ofNullable(notes().tags().get(key))
+                Optional.ofNullable(metadata().tags().get(key))
                         .map(tags -> tags.get(tag.name()))
                         .map(value::equals),
                 new MetadataChange.PutTag(key, name("tag", tag.name()), value));
@@ -143,7 +143,7 @@ record MetadataImport(ImportDraft draft, boolean replace, Values settings, Insta
         merge(
                 Kind.HOSTNAMES,
                 "host name of " + key,
-                Optional.ofNullable(notes().unresolved().get(key)).map(entry.hostname()::equals),
+                Optional.ofNullable(metadata().unresolved().get(key)).map(entry.hostname()::equals),
                 new MetadataChange.SetUnresolvedName(key, name("hostname", entry.hostname())));
     }
 
@@ -165,7 +165,7 @@ record MetadataImport(ImportDraft draft, boolean replace, Values settings, Insta
         // Orchestrator can leave a manual alias on a primary that it has replaced. Importing that alias would publish
         // the replaced primary under it.
         if (InstanceKey.parse(cluster)
-                .map(primary -> notes().downtimes().get(primary))
+                .map(primary -> metadata().downtimes().get(primary))
                 .filter(Downtime::isLostInRecovery)
                 .isPresent()) {
             draft.skip(
@@ -175,7 +175,7 @@ record MetadataImport(ImportDraft draft, boolean replace, Values settings, Insta
             return;
         }
         Optional<String> holder = Stream.concat(
-                        notes().aliasOverrides().entrySet().stream(),
+                        metadata().aliasOverrides().entrySet().stream(),
                         draft.state().clusters().byName().entrySet().stream()
                                 .map(known -> Map.entry(
                                         known.getKey(), known.getValue().alias())))
@@ -192,7 +192,7 @@ record MetadataImport(ImportDraft draft, boolean replace, Values settings, Insta
         merge(
                 Kind.ALIASES,
                 "alias of " + cluster,
-                Optional.ofNullable(notes().aliasOverrides().get(cluster)).map(alias::equals),
+                Optional.ofNullable(metadata().aliasOverrides().get(cluster)).map(alias::equals),
                 new MetadataChange.SetAliasOverride(cluster, alias));
     }
 
@@ -224,16 +224,16 @@ record MetadataImport(ImportDraft draft, boolean replace, Values settings, Insta
                 .filter(period -> period.ends().isAfter(now))
                 .map(ImportedPeriod::server)
                 .collect(Collectors.toSet());
-        Set<String> ruled =
+        Set<String> serversWithRule =
                 request.promotionRules().stream().map(ImportedRule::server).collect(Collectors.toSet());
         ServerStatuses statuses = draft.state().recoveries().servers();
         for (String server : request.servers()) {
             InstanceKey key = key(server);
-            if (!downtimed.contains(server) && notes().downtimes().containsKey(key) && !statuses.isFenced(key)) {
+            if (!downtimed.contains(server) && metadata().downtimes().containsKey(key) && !statuses.isFenced(key)) {
                 draft.add(new MetadataChange.EndDowntime(key));
                 draft.count(Kind.DOWNTIMES, Result.REMOVED);
             }
-            if (!ruled.contains(server) && notes().candidates().containsKey(key)) {
+            if (!serversWithRule.contains(server) && metadata().candidates().containsKey(key)) {
                 draft.add(new MetadataChange.WithdrawCandidate(key));
                 draft.count(Kind.PROMOTION_RULES, Result.REMOVED);
             }

@@ -6,10 +6,10 @@ import io.quorate.model.RecoveryRecord;
 import io.quorate.model.WallTime;
 import io.quorate.operations.plan.RefusalCode;
 import io.quorate.operations.run.RequestRegistry;
-import io.quorate.operations.run.RequestRegistry.Another;
-import io.quorate.operations.run.RequestRegistry.Found;
-import io.quorate.operations.run.RequestRegistry.Known;
+import io.quorate.operations.run.RequestRegistry.AlreadyStarted;
+import io.quorate.operations.run.RequestRegistry.IdConflict;
 import io.quorate.operations.run.RequestRegistry.New;
+import io.quorate.operations.run.RequestRegistry.Registration;
 import io.quorate.operations.run.RequestRegistry.Request;
 import io.quorate.recovery.run.RecoveryOutcome;
 import io.quorate.statemachine.OperationRegistry.Ending;
@@ -29,12 +29,12 @@ public final class IdempotentRequests {
 
     private record Running(Request request, CompletableFuture<RecoveryOutcome> outcome) {}
 
-    private final RequestRegistry book;
+    private final RequestRegistry registry;
     private final Tasks tasks;
     private final ConcurrentMap<String, Running> running = new ConcurrentHashMap<>();
 
-    public IdempotentRequests(RequestRegistry book, Tasks tasks) {
-        this.book = book;
+    public IdempotentRequests(RequestRegistry registry, Tasks tasks) {
+        this.registry = registry;
         this.tasks = tasks;
     }
 
@@ -44,7 +44,7 @@ public final class IdempotentRequests {
      *
      * @param work starts the recovery; not called for a repeated request
      */
-    public CompletionStage<RecoveryOutcome> once(Request request, Supplier<CompletionStage<RecoveryOutcome>> work) {
+    public CompletionStage<RecoveryOutcome> runOnce(Request request, Supplier<CompletionStage<RecoveryOutcome>> work) {
         CompletableFuture<RecoveryOutcome> outcome = new CompletableFuture<>();
         Running first = running.putIfAbsent(request.id(), new Running(request, outcome));
         if (first != null) {
@@ -65,26 +65,26 @@ public final class IdempotentRequests {
     }
 
     private RecoveryOutcome runOrRecall(Request request, Supplier<CompletionStage<RecoveryOutcome>> work) {
-        Found found = tasks.await(book.begin(request));
-        if (found instanceof New) {
+        Registration registration = tasks.await(registry.begin(request));
+        if (registration instanceof New) {
             RecoveryOutcome outcome = tasks.await(work.get());
             boolean wasRegistered =
                     outcome instanceof RecoveryOutcome.Completed || outcome instanceof RecoveryOutcome.Interrupted;
-            tasks.await(
-                    book.end(request, wasRegistered ? Optional.of(Ending.recorded(outcome.uid())) : Optional.empty()));
+            tasks.await(registry.end(
+                    request, wasRegistered ? Optional.of(Ending.recorded(outcome.uid())) : Optional.empty()));
             return outcome;
         }
-        if (found instanceof Known known) {
-            return recorded(request, known.entry());
+        if (registration instanceof AlreadyStarted alreadyStarted) {
+            return recorded(request, alreadyStarted.entry());
         }
-        return found instanceof Another another
-                ? idReused(request, another.entry().what())
+        return registration instanceof IdConflict idConflict
+                ? idReused(request, idConflict.entry().what())
                 : refused("the same request was just withdrawn; retry");
     }
 
     private RecoveryOutcome recorded(Request request, Entry entry) {
         Optional<String> uid = entry.ending().flatMap(Ending::recovery);
-        RecoveryRecord.Result result = uid.flatMap(book.log().state().recoveries()::recovery)
+        RecoveryRecord.Result result = uid.flatMap(registry.log().state().recoveries()::recovery)
                 .flatMap(RecoveryRecord::result)
                 .orElseThrow(() -> OutcomeUnknown.permanent(entry.node() + " began to " + entry.what()
                         + " under request id " + request.id() + " at " + WallTime.text(entry.touchedAt())

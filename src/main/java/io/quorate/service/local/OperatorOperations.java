@@ -15,7 +15,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 
 /** Passes operation requests to this node's {@link Operations}. */
-public record OperatorOperations(Operations operations, Supplier<OperationPolicy> rules, ServerQueries queries)
+public record OperatorOperations(Operations operations, Supplier<OperationPolicy> policySupplier, ServerQueries queries)
         implements OperationCommands {
 
     /**
@@ -26,7 +26,7 @@ public record OperatorOperations(Operations operations, Supplier<OperationPolicy
 
     @Override
     public OperationPolicy policy() {
-        return rules.get();
+        return policySupplier.get();
     }
 
     @Override

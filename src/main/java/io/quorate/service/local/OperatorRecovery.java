@@ -20,7 +20,7 @@ import java.util.concurrent.TimeUnit;
  */
 public record OperatorRecovery(
         Supervisors supervisors,
-        OperatorTakeovers planned,
+        OperatorTakeovers takeoverRunner,
         ReadinessQueries readinessQueries,
         IdempotentRequests requests,
         Optional<RequestRegistry.Request> request)
@@ -34,24 +34,25 @@ public record OperatorRecovery(
 
     @Override
     public RecoveryCommands forRequest(RequestRegistry.Request idempotentRequest) {
-        return new OperatorRecovery(supervisors, planned, readinessQueries, requests, Optional.of(idempotentRequest));
+        return new OperatorRecovery(
+                supervisors, takeoverRunner, readinessQueries, requests, Optional.of(idempotentRequest));
     }
 
     @Override
     public TakeoverCommands takeovers() {
-        return request.map(idempotentRequest -> planned.forRequest(requests, idempotentRequest))
-                .orElse(planned);
+        return request.map(idempotentRequest -> takeoverRunner.forRequest(requests, idempotentRequest))
+                .orElse(takeoverRunner);
     }
 
     @Override
     public CompletionStage<Recovered> recover(InstanceKey failed, Optional<InstanceKey> candidate, boolean skipHooks) {
-        return request.map(
-                        idempotentRequest -> requests.once(idempotentRequest, () -> ask(failed, candidate, skipHooks)))
-                .orElseGet(() -> ask(failed, candidate, skipHooks))
+        return request.map(idempotentRequest ->
+                        requests.runOnce(idempotentRequest, () -> requestRecovery(failed, candidate, skipHooks)))
+                .orElseGet(() -> requestRecovery(failed, candidate, skipHooks))
                 .thenApply(OperatorRecovery::toResult);
     }
 
-    private CompletionStage<RecoveryOutcome> ask(
+    private CompletionStage<RecoveryOutcome> requestRecovery(
             InstanceKey failed, Optional<InstanceKey> candidate, boolean skipHooks) {
         return supervisors
                 .recover(failed, candidate, skipHooks)

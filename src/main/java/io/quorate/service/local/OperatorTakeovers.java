@@ -27,7 +27,7 @@ public final class OperatorTakeovers implements TakeoverCommands {
      * How long the caller waits for the result. A takeover may wait long for hooks, and keeps running after this
      * timeout.
      */
-    private static final Duration ANSWER_TIMEOUT = Duration.ofMinutes(30);
+    private static final Duration REPLY_TIMEOUT = Duration.ofMinutes(30);
 
     private final TakeoverService service;
     private final Tasks tasks;
@@ -61,7 +61,7 @@ public final class OperatorTakeovers implements TakeoverCommands {
 
     /** Runs a takeover once, even if the request is repeated. Dry runs always run. */
     TakeoverCommands forRequest(IdempotentRequests requests, RequestRegistry.Request request) {
-        return new OperatorTakeovers(service, tasks, work -> requests.once(request, work));
+        return new OperatorTakeovers(service, tasks, work -> requests.runOnce(request, work));
     }
 
     @Override
@@ -94,7 +94,7 @@ public final class OperatorTakeovers implements TakeoverCommands {
                 command.isDryRun() ? tasks.fork(work) : starter.apply(() -> tasks.fork(work));
         return outcome.thenApply(OperatorTakeovers::toOutcome)
                 .toCompletableFuture()
-                .orTimeout(ANSWER_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS);
+                .orTimeout(REPLY_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS);
     }
 
     private static TakeoverOutcome toOutcome(RecoveryOutcome outcome) {

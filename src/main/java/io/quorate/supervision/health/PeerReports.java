@@ -30,7 +30,7 @@ public final class PeerReports implements MemberReports {
      * A topic that older versions also answer. They ignore {@link #TOPIC}, so a reply to this topic is the only sign
      * that such a node is reachable.
      */
-    static final String OLDER_TOPIC = "status";
+    static final String LEGACY_TOPIC = "status";
 
     /**
      * The time between requests to a node. Kept below five seconds, after which the channel treats a node as silent and
@@ -88,7 +88,7 @@ public final class PeerReports implements MemberReports {
         }
         channel.ask(node, TOPIC, new byte[0], TIMEOUT)
                 .thenApply(PeerReports::decode)
-                .exceptionallyCompose(failure -> channel.ask(node, OLDER_TOPIC, new byte[0], TIMEOUT)
+                .exceptionallyCompose(failure -> channel.ask(node, LEGACY_TOPIC, new byte[0], TIMEOUT)
                         .thenApply(reply -> new Report(true, Optional.empty())))
                 .whenComplete((report, failure) -> {
                     latest.put(node, failure == null ? report : Report.NONE);

@@ -34,12 +34,12 @@ import org.slf4j.LoggerFactory;
  * assigned to other nodes.
  */
 public final class IsolationGuard {
-    public static final Duration EVERY = Duration.ofMillis(200);
+    public static final Duration TICK_INTERVAL = Duration.ofMillis(200);
 
     private static final Logger LOG = LoggerFactory.getLogger(IsolationGuard.class);
     private static final Duration REPLY_LIMIT = Duration.ofSeconds(1);
     private static final int PINGS = 2;
-    private static final Duration BETWEEN_CHECKS = Duration.ofSeconds(1);
+    private static final Duration CHECK_INTERVAL = Duration.ofSeconds(1);
     private static final Duration READ_ONLY_LIMIT = Duration.ofSeconds(5);
 
     /**
@@ -138,7 +138,7 @@ public final class IsolationGuard {
         } catch (RuntimeException e) {
             LOG.error("Isolation check of {} failed", cluster, e);
         } finally {
-            nextCheck.put(cluster, tasks.instant().plus(BETWEEN_CHECKS));
+            nextCheck.put(cluster, tasks.instant().plus(CHECK_INTERVAL));
         }
     }
 

@@ -18,9 +18,9 @@ import java.util.Set;
 /** The votes on one uninterrupted failure of one server, within one leadership. Guarded by {@link Voting}'s lock. */
 final class Ballot {
 
-    private static final Duration EAGER_FOR = Duration.ofSeconds(3);
-    private static final Duration EAGER = Duration.ofMillis(100);
-    private static final Duration STEADY = Duration.ofMillis(800);
+    private static final Duration FAST_PERIOD = Duration.ofSeconds(3);
+    private static final Duration FAST_INTERVAL = Duration.ofMillis(100);
+    private static final Duration NORMAL_INTERVAL = Duration.ofMillis(800);
 
     /** A voter's reply. */
     record Answer(Vote.State state, String detail) {
@@ -84,7 +84,7 @@ final class Ballot {
     /** Returns whether the node is to be asked now; the caller must then call {@link #answered}. */
     boolean beginRequest(String node, Instant now) {
         Received last = received.get(node);
-        Duration pause = isYoung(now) ? EAGER : STEADY;
+        Duration pause = isYoung(now) ? FAST_INTERVAL : NORMAL_INTERVAL;
         return (last == null || !isWithin(last.askedAt(), pause, now)) && outstanding.add(node);
     }
 
@@ -129,7 +129,7 @@ final class Ballot {
     }
 
     private boolean isYoung(Instant now) {
-        return isWithin(openedAt, EAGER_FOR, now);
+        return isWithin(openedAt, FAST_PERIOD, now);
     }
 
     /**

@@ -15,7 +15,7 @@ import java.util.concurrent.CompletableFuture;
 final class LeaderReach {
     private static final String TOPIC = "unreached";
     private static final Duration TIMEOUT = Duration.ofSeconds(1);
-    private static final int MOST = 2_000;
+    private static final int MAX_SERVERS = 2_000;
 
     private final PeerChannel channel;
     private final LocalProbes probes;
@@ -29,8 +29,8 @@ final class LeaderReach {
     void serve() {
         channel.serve(
                 TOPIC,
-                request -> CompletableFuture.completedFuture(
-                        PeerCodec.encode(probes.unreached().stream().limit(MOST).toList())));
+                request -> CompletableFuture.completedFuture(PeerCodec.encode(
+                        probes.unreached().stream().limit(MAX_SERVERS).toList())));
     }
 
     /**

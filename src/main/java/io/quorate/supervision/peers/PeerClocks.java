@@ -19,16 +19,16 @@ import java.util.stream.Stream;
 final class PeerClocks {
 
     /** A reply that takes longer is not used, so a measured clock difference is accurate to half of this time. */
-    private static final Duration LONGEST_ROUND_TRIP = Duration.ofSeconds(1);
+    private static final Duration MAX_ROUND_TRIP = Duration.ofSeconds(1);
 
     /** Two node clocks count as equal if they differ by no more than this. */
-    private static final Duration AGREEMENT = Duration.ofSeconds(10);
+    private static final Duration TOLERANCE = Duration.ofSeconds(10);
 
     /**
      * A node whose clock differs from the majority's by more than this must correct its clock. More than twice
-     * {@link #AGREEMENT}, so that a node that belongs to the majority is never told to correct its clock.
+     * {@link #TOLERANCE}, so that a node that belongs to the majority is never told to correct its clock.
      */
-    private static final Duration LARGEST_DEVIATION = Duration.ofSeconds(30);
+    private static final Duration MAX_DEVIATION = Duration.ofSeconds(30);
 
     /** A node's two clocks, in milliseconds since 1970. */
     record Reading(long nodeMillis, long wallMillis) {}
@@ -37,10 +37,10 @@ final class PeerClocks {
      * How far another node's two clocks are ahead. Both values are relative to this node's node clock, so they stay
      * valid when this node's wall clock steps.
      */
-    private record Ahead(Duration node, Duration wall) {}
+    private record ClockOffset(Duration node, Duration wall) {}
 
     private final InstantSource clock;
-    private final Map<String, Ahead> latest = new ConcurrentHashMap<>();
+    private final Map<String, ClockOffset> latest = new ConcurrentHashMap<>();
 
     PeerClocks(InstantSource clock) {
         this.clock = clock;
@@ -57,11 +57,11 @@ final class PeerClocks {
      */
     void record(String node, Reading reading, Instant askedAt) {
         Duration roundTrip = Duration.between(askedAt, clock.instant());
-        if (roundTrip.compareTo(LONGEST_ROUND_TRIP) <= 0) {
+        if (roundTrip.compareTo(MAX_ROUND_TRIP) <= 0) {
             long middle = askedAt.plus(roundTrip.dividedBy(2)).toEpochMilli();
             latest.put(
                     node,
-                    new Ahead(
+                    new ClockOffset(
                             Duration.ofMillis(reading.nodeMillis() - middle),
                             Duration.ofMillis(reading.wallMillis() - middle)));
         }
@@ -79,7 +79,7 @@ final class PeerClocks {
     Optional<Duration> skew(String node) {
         Reading own = own();
         return Optional.ofNullable(latest.get(node))
-                .map(ahead -> ahead.wall().minusMillis(own.wallMillis() - own.nodeMillis()));
+                .map(clockOffset -> clockOffset.wall().minusMillis(own.wallMillis() - own.nodeMillis()));
     }
 
     /**
@@ -91,12 +91,12 @@ final class PeerClocks {
         List<PeerNode> voters = nodes.stream().filter(PeerNode::isVoter).toList();
         List<Duration> others = voters.stream()
                 .flatMap(voter -> Stream.ofNullable(latest.get(voter.id())))
-                .map(Ahead::node)
+                .map(ClockOffset::node)
                 .toList();
         return others.stream()
-                .filter(ahead -> ahead.abs().compareTo(LARGEST_DEVIATION) > 0)
+                .filter(ahead -> ahead.abs().compareTo(MAX_DEVIATION) > 0)
                 .filter(ahead -> others.stream()
-                                .filter(other -> other.minus(ahead).abs().compareTo(AGREEMENT) <= 0)
+                                .filter(other -> other.minus(ahead).abs().compareTo(TOLERANCE) <= 0)
                                 .count()
                         > voters.size() / 2)
                 .findFirst();
@@ -107,7 +107,7 @@ final class PeerClocks {
      * have passed.
      */
     boolean deviates(String node) {
-        Ahead ahead = latest.get(node);
-        return ahead != null && ahead.node().abs().compareTo(LARGEST_DEVIATION) > 0;
+        ClockOffset clockOffset = latest.get(node);
+        return clockOffset != null && clockOffset.node().abs().compareTo(MAX_DEVIATION) > 0;
     }
 }

@@ -35,7 +35,7 @@ import java.util.zip.InflaterInputStream;
  */
 final class PeerCodec {
 
-    private static final int LARGEST_INFLATED_BYTES = 2 << 20;
+    private static final int MAX_INFLATED_BYTES = 2 << 20;
     private static final String MARIADB = "mariadb ";
 
     private static final ObjectMapper MAPPER = CBORMapper.builder()
@@ -113,7 +113,7 @@ final class PeerCodec {
 
     static byte[] decompress(byte[] bytes) {
         try (InputStream in = new InflaterInputStream(new ByteArrayInputStream(bytes))) {
-            return in.readNBytes(LARGEST_INFLATED_BYTES);
+            return in.readNBytes(MAX_INFLATED_BYTES);
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }

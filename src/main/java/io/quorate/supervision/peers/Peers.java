@@ -49,7 +49,7 @@ public final class Peers {
      * The minimum time between two leadership transfers by a node that cannot reach most servers. A preferred leader
      * takes leadership back, so without this limit the transfers would never stop.
      */
-    private static final Duration BETWEEN_TRANSFERS = Duration.ofMinutes(5);
+    private static final Duration MIN_TRANSFER_INTERVAL = Duration.ofMinutes(5);
 
     /** What the rest of the node provides. No method blocks. */
     public interface Host {
@@ -191,7 +191,7 @@ public final class Peers {
         probes.follow(plan);
         boolean shouldYield = impaired.contains(channel.self())
                 && (settings.get().votes() || probes.isShared())
-                && now.isAfter(yieldedAt.plus(BETWEEN_TRANSFERS));
+                && now.isAfter(yieldedAt.plus(MIN_TRANSFER_INTERVAL));
         if (shouldYield && host.yieldLeadership()) {
             LOG.warn("Transferring leadership: this node cannot reach most servers, and other nodes can");
             yieldedAt = now;

@@ -24,7 +24,7 @@ final class ResultFeed {
     private static final int BATCH_RESULTS = 128;
 
     /** Older results are not sent, because the receiving node has probed the server itself by then. */
-    private static final Duration USEFUL_FOR = Duration.ofSeconds(3);
+    private static final Duration MAX_RESULT_AGE = Duration.ofSeconds(3);
 
     /**
      * A position in the feed.
@@ -104,7 +104,7 @@ final class ResultFeed {
 
     private static Optional<byte[]> encode(Observation probe, Instant now) {
         Duration endedAgo = Duration.between(probe.lastChecked().orElseThrow(), now);
-        if (endedAgo.abs().compareTo(USEFUL_FOR) > 0) {
+        if (endedAgo.abs().compareTo(MAX_RESULT_AGE) > 0) {
             return Optional.empty();
         }
         Duration beganAgo = Duration.between(probe.lastAttempted().orElseThrow(), now);

@@ -2,9 +2,9 @@ package io.quorate.dashboard.web;
 
 import io.quorate.model.Instance;
 import io.quorate.model.Observation;
-import io.quorate.model.Place;
 import io.quorate.model.ReplicationLag;
 import io.quorate.model.ScheduledEvents;
+import io.quorate.model.ServerLocation;
 import io.quorate.model.ServerSettings;
 import io.quorate.model.Topology;
 import io.quorate.readmodel.SampleServers;
@@ -66,7 +66,7 @@ public final class SampleFleet implements AutoCloseable {
                 s.semiSync(),
                 s.group(),
                 s.replicas(),
-                new Place(dataCenter, "eu", "prod"),
+                new ServerLocation(dataCenter, "eu", "prod"),
                 s.promotionRule(),
                 s.clusterAlias(),
                 s.clusterDomain(),

@@ -19,7 +19,7 @@ class ElectionTest {
 
     private Lease electA() {
         a.observe(FREE, "db", 0);
-        Lease lease = a.candidate(7);
+        Lease lease = a.nextLease(7);
         a.committed(lease, 0, 300 * MS);
         b.observe(lease, "db", 0);
         return lease;
@@ -42,7 +42,7 @@ class ElectionTest {
         a.committed(second.renewed(LogPosition.START), 3400 * MS, 3500 * MS);
         assertThat(a.leads(3500 * MS)).isFalse();
         assertThat(a.mayAcquire(3500 * MS)).isTrue();
-        assertThat(a.candidate(0).epoch()).isEqualTo(8);
+        assertThat(a.nextLease(0).epoch()).isEqualTo(8);
     }
 
     @Test
@@ -68,10 +68,10 @@ class ElectionTest {
     void aStaleLeaseRowDoesNotAllowImmediateAcquisition() {
         Lease old = electA();
         for (Lease stale : List.of(old, old.releasedTo(""))) {
-            a.observe(b.candidate(50), "db", 0);
+            a.observe(b.nextLease(50), "db", 0);
             a.observe(stale, "replica", 0);
             assertThat(a.mayAcquire(999 * MS)).isFalse();
-            assertThat(a.candidate(0).epoch()).isEqualTo(51);
+            assertThat(a.nextLease(0).epoch()).isEqualTo(51);
         }
     }
 }

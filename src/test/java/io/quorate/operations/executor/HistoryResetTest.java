@@ -33,13 +33,13 @@ class HistoryResetTest {
     private HistoryReset reset() {
         return new HistoryReset(KEY, server::status, server, new ManualTasks(), new StepStateStore() {
             @Override
-            public Optional<String> keep(InstanceKey key, GtidSet kept) {
+            public Optional<String> storeGtidsToRestore(InstanceKey key, GtidSet kept) {
                 stored.add(key + " keeps " + kept.toLine() + " of " + server.executed.toLine());
                 return storeFailure;
             }
 
             @Override
-            public void finished(InstanceKey key) {
+            public void gtidsRestored(InstanceKey key) {
                 stored.add(key + " is finished");
             }
         });

@@ -56,7 +56,7 @@ class PlanExecutorTest {
 
     @Test
     void runsAPlanAndReportsEachStep() {
-        PlanReport report = run(failover(), StepGuard.OPEN);
+        PlanReport report = run(failover(), StepGuard.ALLOW_ALL);
         assertThat(report.isDone()).isTrue();
         assertThat(report.failures()).isEmpty();
         assertThat(servers.server("db2").isWritable()).isTrue();
@@ -74,7 +74,7 @@ class PlanExecutorTest {
     void commitsTheOriginalTimeoutBeforeARepointedReplicaStarts(boolean commits, boolean staysLeader, String expected) {
         StepStateStore store = new StepStateStore() {
             @Override
-            public boolean keepNetTimeout(InstanceKey replica, long seconds) {
+            public boolean storeNetTimeout(InstanceKey replica, long seconds) {
                 reported.add(Long.toString(seconds));
                 return commits;
             }
@@ -84,7 +84,7 @@ class PlanExecutorTest {
                 reported.add("restored");
             }
         };
-        assertThat(run(failover(), StepGuard.OPEN).isDone()).isTrue();
+        assertThat(run(failover(), StepGuard.ALLOW_ALL).isDone()).isTrue();
         reported.clear();
 
         PlanReport report = new PlanExecutor(
@@ -112,7 +112,7 @@ class PlanExecutorTest {
                         "Read",
                         ServerSteps.of(DB2, FailurePolicy.MARK_LOST, new Step.ReadPositions(DB2)),
                         ServerSteps.of(DB3, FailurePolicy.MARK_LOST, new Step.ReadPositions(DB3)))),
-                StepGuard.OPEN);
+                StepGuard.ALLOW_ALL);
         assertThat(report.readings()).containsOnlyKeys(DB2, DB3);
         assertThat(report.readings())
                 .hasEntrySatisfying(
@@ -130,9 +130,9 @@ class PlanExecutorTest {
             """)
     void aFailureThatAbortsThePlanReportsTheServersState(String call, ProbeFailure.Kind kind, String state) {
         servers.server("db2").failOn(call, kind);
-        PlanReport report = run(failover(), StepGuard.OPEN);
+        PlanReport report = run(failover(), StepGuard.ALLOW_ALL);
         assertThat(report.isDone()).isFalse();
-        assertThat(report.abortedAt().map(ServerStepsReport::stateLeft).map(PlanExecutorTest::withoutTimes))
+        assertThat(report.abortedAt().map(ServerStepsReport::describeState).map(PlanExecutorTest::withoutTimes))
                 .contains(state.strip());
         assertThat(servers.server("db3").calls()).isEmpty();
     }
@@ -141,7 +141,7 @@ class PlanExecutorTest {
     @CsvSource({"stop, 0", "changeSource, 1", "start, 2", "readStatus, 3"})
     void aReplicaThatFailsIsLostAndTheOthersGoOn(String call, int doneBefore) {
         servers.server("db3").failOn(call, ProbeFailure.Kind.SERVER_ERROR);
-        PlanReport report = run(failover(), StepGuard.OPEN);
+        PlanReport report = run(failover(), StepGuard.ALLOW_ALL);
         assertThat(report.isDone()).isTrue();
         assertThat(report.failures()).singleElement().satisfies(lost -> {
             assertThat(lost.key()).isEqualTo(DB3);
@@ -179,7 +179,7 @@ class PlanExecutorTest {
                 return true;
             }
         };
-        PlanReport report = run(failover(), inDoubt.and(StepGuard.OPEN));
+        PlanReport report = run(failover(), inDoubt.and(StepGuard.ALLOW_ALL));
         assertThat(report.interruption()).isEmpty();
         assertThat(report.isDone()).isTrue();
     }
@@ -199,10 +199,10 @@ class PlanExecutorTest {
         Step.SetReadOnly readOnly = new Step.SetReadOnly(Topologies.key("db1"), true, true, Duration.ofMillis(10));
         PlanReport report = run(
                 Plan.of(Stage.of("Close", ServerSteps.of(readOnly.key(), FailurePolicy.REPORT_ONLY, readOnly))),
-                StepGuard.OPEN);
+                StepGuard.ALLOW_ALL);
         assertThat(report.failures())
                 .singleElement()
-                .extracting(ServerStepsReport::stateLeft)
+                .extracting(ServerStepsReport::describeState)
                 .asString()
                 .contains("make it super-read-only: failed after")
                 .contains("it may still have taken effect");
@@ -212,7 +212,7 @@ class PlanExecutorTest {
     void aServerThatIsGoneIsNotWaitedForAsLongAsABusyOne() {
         servers.server("db3").hangOn("stop");
         servers.server("db3").failOn("ping", ProbeFailure.Kind.TIMEOUT);
-        PlanReport report = run(failover(), StepGuard.OPEN);
+        PlanReport report = run(failover(), StepGuard.ALLOW_ALL);
         assertThat(report.failures()).extracting(ServerStepsReport::key).containsExactly(DB3);
         assertThat(report.failures().get(0).steps().get(0).took()).isLessThan(Duration.ofSeconds(40));
     }
@@ -230,7 +230,7 @@ class PlanExecutorTest {
                                 Step.ChangeSource.byGtid(DB3, "", DB2, Positioning.ORACLE_GTID),
                                 new Step.StartReplication(DB3, "", Threads.BOTH),
                                 new Step.AwaitRelayLogsApplied(DB3, "", Duration.ofSeconds(1))))),
-                StepGuard.OPEN);
+                StepGuard.ALLOW_ALL);
         assertThat(report.abortedAt()
                         .flatMap(ServerStepsReport::failure)
                         .map(f -> f.outcome().reason()))
@@ -244,8 +244,9 @@ class PlanExecutorTest {
         Step first = new Step.SetReadOnly(DB2, true, true, Duration.ofMillis(10));
         Step second = new Step.SetReadOnly(DB2, false, false, Duration.ofMillis(10));
 
-        PlanReport report =
-                run(Plan.of(Stage.of("Hang", ServerSteps.of(DB2, FailurePolicy.ABORT, first, second))), StepGuard.OPEN);
+        PlanReport report = run(
+                Plan.of(Stage.of("Hang", ServerSteps.of(DB2, FailurePolicy.ABORT, first, second))),
+                StepGuard.ALLOW_ALL);
         released.complete(null);
         threads.shutdown();
 
@@ -268,7 +269,7 @@ class PlanExecutorTest {
                 new ServerSteps(DB2, FailurePolicy.ABORT, List.of(readOnly, failing), List.of(readOnly, writable));
         servers.server("db2").before("readStatus", () -> servers.server("db2").before("setReadOnly", released::join));
 
-        PlanReport report = run(Plan.of(Stage.of("Hang", steps)), StepGuard.OPEN);
+        PlanReport report = run(Plan.of(Stage.of("Hang", steps)), StepGuard.ALLOW_ALL);
         released.complete(null);
         threads.shutdown();
 
@@ -283,7 +284,7 @@ class PlanExecutorTest {
             throw new IllegalStateException("a bug");
         });
 
-        PlanReport report = run(failover(), StepGuard.OPEN);
+        PlanReport report = run(failover(), StepGuard.ALLOW_ALL);
 
         assertThat(report.failures()).extracting(ServerStepsReport::key).containsExactly(DB3);
         assertThat(report.failures().get(0).failure().orElseThrow().step()).isInstanceOf(Step.ChangeSource.class);

@@ -65,7 +65,7 @@ class ReturnToSourceTest {
         assertThat(replica.source()).contains(NEW);
         assertThat(replica.isIoRunning()).isTrue();
         assertThat(report.isRolledBack()).isFalse();
-        assertThat(report.stateLeft())
+        assertThat(report.describeState())
                 .contains("it has since applied the binary log of db2:3306 from bin.000004:700 to bin.000004:950")
                 .contains("not moved back");
     }
@@ -84,7 +84,7 @@ class ReturnToSourceTest {
                         new Step.AwaitReplicating(REPLICA, "", Duration.ofMillis(50))),
                 List.of(stop, new ReturnToSource(REPLICA, "", OLD, new Position.ExecutedBy(REPLICA, "")), start));
         return new PlanExecutor(new ServerConnections(servers), new ThreadTasks(blocking, InstantSource.system()))
-                .run(Plan.of(Stage.of("Move it", serverSteps)), StepGuard.OPEN, step -> {})
+                .run(Plan.of(Stage.of("Move it", serverSteps)), StepGuard.ALLOW_ALL, step -> {})
                 .servers()
                 .get(0);
     }

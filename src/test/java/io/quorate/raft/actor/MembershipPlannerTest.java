@@ -45,7 +45,7 @@ class MembershipPlannerTest {
         hello(OTHER);
         hello(NEWCOMER);
 
-        assertThat(membershipPlanner.hasAppliedList(bootstrapped.configuration().orElseThrow(), Optional.empty(), NOW))
+        assertThat(membershipPlanner.canRecordList(bootstrapped.configuration().orElseThrow(), Optional.empty(), NOW))
                 .isFalse();
         assertThat(membershipPlanner.nextChange(bootstrapped, Optional.empty(), NOW))
                 .containsInstanceOf(MembershipChange.AddLearner.class)
@@ -67,7 +67,7 @@ class MembershipPlannerTest {
     void theNodeListIsAppliedWhenTheMembersMatchIt() {
         hello(OTHER);
 
-        assertThat(membershipPlanner.hasAppliedList(
+        assertThat(membershipPlanner.canRecordList(
                         group(SELF, OTHER, NEWCOMER).configuration().orElseThrow(), Optional.empty(), NOW))
                 .isTrue();
     }

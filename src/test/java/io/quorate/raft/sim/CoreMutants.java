@@ -48,12 +48,12 @@ final class CoreMutants {
             new Mutant.Core(
                     "vote granted despite recent contact with a leader",
                     "LeaderStickiness",
-                    "step.now - state.leaderHeardAt.getAsLong() < step.times.election()",
+                    "step.now - state.leaderHeardAt.getAsLong() < step.raftTimeouts.election()",
                     "step.now < state.leaderHeardAt.getAsLong()"),
             new Mutant.Core(
                     "vote granted immediately after a restart",
                     "LeaderStickiness",
-                    "step.now - step.state.startedAt < step.times.election()",
+                    "step.now - step.state.startedAt < step.raftTimeouts.election()",
                     "step.now < step.state.startedAt"),
             // Replication
             new Mutant.Core(
@@ -148,8 +148,8 @@ final class CoreMutants {
             new Mutant.Core(
                     "lease outlasts leader stickiness",
                     "Heartbeats",
-                    "from.getAsLong() + times.lease()",
-                    "from.getAsLong() + 3 * times.lease()"),
+                    "from.getAsLong() + raftTimeouts.lease()",
+                    "from.getAsLong() + 3 * raftTimeouts.lease()"),
             new Mutant.Core(
                     "leadership claimed without a lease",
                     "RaftState",

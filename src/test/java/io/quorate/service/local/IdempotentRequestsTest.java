@@ -58,7 +58,7 @@ class IdempotentRequestsTest {
 
     /** The work answers with a recovery's UID, or with "refused: " and a reason. */
     private CompletionStage<String> ask(IdempotentRequests node, Request request, CompletionStage<String> work) {
-        return node.once(request, () -> {
+        return node.runOnce(request, () -> {
                     begun.incrementAndGet();
                     return work.thenApply(IdempotentRequestsTest::outcome);
                 })

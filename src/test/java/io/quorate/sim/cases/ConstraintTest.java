@@ -2,9 +2,9 @@ package io.quorate.sim.cases;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.quorate.model.Place;
 import io.quorate.model.PromotionRule;
 import io.quorate.model.RecoveryRecord;
+import io.quorate.model.ServerLocation;
 import io.quorate.settings.RecoveryKeys;
 import io.quorate.sim.Simulation;
 import io.quorate.sim.server.SimServer;
@@ -19,7 +19,7 @@ class ConstraintTest {
     private static final String[] REPLICAS = {"replica1", "replica2", "replica3"};
 
     /** Puts the named servers in one place, and all others in another. */
-    private static void place(Simulation sim, Place named, Place otherwise, String... names) {
+    private static void place(Simulation sim, ServerLocation named, ServerLocation otherwise, String... names) {
         sim.servers().forEach(server -> server.setPlace(List.of(names).contains(server.name()) ? named : otherwise));
     }
 
@@ -46,7 +46,7 @@ class ConstraintTest {
     void theOnlyReplicaInTheDataCenterOfThePrimaryIsPromoted() {
         Simulation.run(sim -> {
             SimCluster cluster = new SimCluster(sim, REPLICAS);
-            place(sim, new Place("here", "", ""), new Place("there", "", ""), "primary", "replica3");
+            place(sim, new ServerLocation("here", "", ""), new ServerLocation("there", "", ""), "primary", "replica3");
             sim.configure(RecoveryKeys.PREVENT_CROSS_DATA_CENTER_MASTER_FAILOVER, true);
             sim.start();
             sim.setPromotionRule("replica1", PromotionRule.PREFER);
@@ -59,7 +59,7 @@ class ConstraintTest {
     void refusesAFailoverWhenAllReplicasAreInAnotherDataCenter() {
         Simulation.run(sim -> {
             SimCluster cluster = new SimCluster(sim, REPLICAS);
-            place(sim, new Place("here", "", ""), new Place("there", "", ""), "primary");
+            place(sim, new ServerLocation("here", "", ""), new ServerLocation("there", "", ""), "primary");
             sim.configure(RecoveryKeys.PREVENT_CROSS_DATA_CENTER_MASTER_FAILOVER, true);
             sim.start();
 
@@ -73,7 +73,7 @@ class ConstraintTest {
     void theOnlyReplicaInTheRegionOfThePrimaryIsPromoted() {
         Simulation.run(sim -> {
             SimCluster cluster = new SimCluster(sim, REPLICAS);
-            place(sim, new Place("", "here", ""), new Place("", "there", ""), "primary", "replica2");
+            place(sim, new ServerLocation("", "here", ""), new ServerLocation("", "there", ""), "primary", "replica2");
             sim.configure(RecoveryKeys.PREVENT_CROSS_REGION_MASTER_FAILOVER, true);
             sim.start();
 

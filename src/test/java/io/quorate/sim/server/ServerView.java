@@ -4,13 +4,13 @@ import io.quorate.model.BinaryLog;
 import io.quorate.model.BinlogStart;
 import io.quorate.model.ChannelSecurity;
 import io.quorate.model.GtidState;
-import io.quorate.model.Hindrances;
 import io.quorate.model.Instance;
 import io.quorate.model.InstanceKey;
 import io.quorate.model.ReplicationChannel;
 import io.quorate.model.ReplicationLag;
 import io.quorate.model.ScheduledEvents;
 import io.quorate.model.SemiSync;
+import io.quorate.model.ServerImpairments;
 import io.quorate.model.ServerSettings;
 import io.quorate.model.ServerVersion;
 import io.quorate.model.ThreadState;
@@ -83,13 +83,13 @@ final class ServerView {
                 semiSync(),
                 Optional.empty(),
                 replicas,
-                server.place,
+                server.serverLocation,
                 server.promotionRule,
                 server.clusterAlias,
                 "",
                 false,
                 true,
-                new Hindrances(
+                new ServerImpairments(
                         false,
                         server.channel.applier.waitsForSemiSync() ? sqlState(server.channel) : "",
                         Optional.empty(),

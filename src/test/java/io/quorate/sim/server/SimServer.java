@@ -2,10 +2,10 @@ package io.quorate.sim.server;
 
 import io.quorate.model.Instance;
 import io.quorate.model.InstanceKey;
-import io.quorate.model.Place;
 import io.quorate.model.ProbeFailure;
 import io.quorate.model.PromotionRule;
 import io.quorate.model.SemiSyncSettings;
+import io.quorate.model.ServerLocation;
 import io.quorate.model.gtid.GtidSet;
 import io.quorate.mysql.ReplicationThreads;
 import io.quorate.mysql.SourceChange;
@@ -69,7 +69,7 @@ public final class SimServer {
     boolean isGtidStrict = true;
     boolean isDurable = true;
     boolean hasRelayLogRecovery;
-    Place place = Place.UNKNOWN;
+    ServerLocation serverLocation = ServerLocation.UNKNOWN;
     String clusterAlias = "";
     Optional<PromotionRule> promotionRule = Optional.empty();
 
@@ -217,8 +217,8 @@ public final class SimServer {
         network.agenda.change(() -> channel.receiver.connectRetry = interval);
     }
 
-    public void setPlace(Place newPlace) {
-        network.agenda.change(() -> place = newPlace);
+    public void setPlace(ServerLocation newPlace) {
+        network.agenda.change(() -> serverLocation = newPlace);
     }
 
     /** The result of {@code DetectPromotionRuleQuery}. */

@@ -84,7 +84,7 @@ class HealthChecksTest {
         assertThat(reports.of(other).problems()).contains(List.of(HUNG));
 
         handlers.clear();
-        handlers.put(PeerReports.OLDER_TOPIC, request -> CompletableFuture.completedFuture(new byte[0]));
+        handlers.put(PeerReports.LEGACY_TOPIC, request -> CompletableFuture.completedFuture(new byte[0]));
         reports.exchange(List.of(), List.of(other), true);
         assertThat(reports.of(other)).isEqualTo(new MemberReports.Report(true, Optional.empty()));
 

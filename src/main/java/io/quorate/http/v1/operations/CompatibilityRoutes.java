@@ -32,7 +32,7 @@ public record CompatibilityRoutes(PathLookup lookup) {
 
     private CompletionStage<ApiResponse> canReplicate(ApiRequest request, boolean byGtid) {
         return lookup.keys(request).thenApply(keys -> {
-            PlanContext planContext = lookup.fleet().situation(keys.instance(), keys.target());
+            PlanContext planContext = lookup.fleet().planContext(keys.instance(), keys.target());
             Optional<Refusal> objection = Compatibility.check(planContext, keys.instance(), keys.target(), byGtid);
             return objection
                     .map(refusal -> ApiResponse.error(OrchestratorPhrases.message(refusal)))
@@ -42,7 +42,7 @@ public record CompatibilityRoutes(PathLookup lookup) {
 
     private CompletionStage<ApiResponse> candidate(ApiRequest request) {
         return lookup.key(request).thenApply(key -> {
-            PlanContext planContext = lookup.fleet().situation(key);
+            PlanContext planContext = lookup.fleet().planContext(key);
             Checked<Instance> source = planContext.requireKnown(key);
             return source.refusal()
                     .map(refusal -> ApiResponse.error(OrchestratorPhrases.message(refusal)))

@@ -70,7 +70,7 @@ public final class BackupRoutes {
                 request -> CompletableFuture.supplyAsync(() -> restore(request), HttpThreads.blocking(system)));
     }
 
-    private static Call checked(Endpoint endpoint, ApiRequest request) {
+    private static Call validatedCall(Endpoint endpoint, ApiRequest request) {
         return new Call(
                 endpoint,
                 request.http(),
@@ -88,7 +88,7 @@ public final class BackupRoutes {
     }
 
     private CompletionStage<ApiResponse> backup(ApiRequest request) {
-        boolean mayBeStale = checked(ExternalEndpoints.BACKUP, request).isSet("stale");
+        boolean mayBeStale = validatedCall(ExternalEndpoints.BACKUP, request).isSet("stale");
         return (mayBeStale ? CompletableFuture.<Void>completedFuture(null) : caughtUp()).thenApply(done -> {
             Backup backup = Backup.of(ports.log().state(), ports.clock().instant());
             Source<ByteString, ?> bytes = StreamConverters.asOutputStream(STALL_TIMEOUT)
@@ -119,7 +119,7 @@ public final class BackupRoutes {
                 if (!hasPermit) {
                     throw new Rejected(ProblemCode.REFUSED_BY_STATE, "another restore is running; wait for it to end");
                 }
-                return restore(checked(ExternalEndpoints.RESTORE, request), Backup.read(body));
+                return restore(validatedCall(ExternalEndpoints.RESTORE, request), Backup.read(body));
             } catch (Backup.Unreadable | Rejected e) {
                 // Read the rest of the body first. Closing an unread body would reset the connection before the client
                 // has received the error.

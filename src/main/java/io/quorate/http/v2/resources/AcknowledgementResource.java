@@ -81,7 +81,7 @@ record AcknowledgementResource(FleetLookup fleet, Acknowledgements acknowledgeme
         return request.cluster()
                 .map(hint -> acknowledgements.cluster(call, hint, note))
                 .or(() -> request.instance()
-                        .map(text -> acknowledgements.instance(call, fleet.literal("instance", text), note)))
+                        .map(text -> acknowledgements.instance(call, fleet.parseKey("instance", text), note)))
                 .orElseGet(() -> acknowledgements.all(call, note))
                 .thenApply(count -> Reply.of(new Acknowledged(count)));
     }

@@ -35,7 +35,7 @@ final class AuditResource {
     }
 
     private Reply audit(Call call) {
-        Optional<InstanceKey> instance = call.query(INSTANCE.name()).map(text -> fleet.literal(INSTANCE.name(), text));
+        Optional<InstanceKey> instance = call.query(INSTANCE.name()).map(text -> fleet.parseKey(INSTANCE.name(), text));
         Optional<String> type = call.query(TYPE.name());
         List<AuditRecord> found = log.state().audits().records().stream()
                 .filter(record -> instance.isEmpty() || record.key().equals(instance))

@@ -86,7 +86,7 @@ final class CandidateResource {
     private CompletionStage<Reply> candidate(Call call) {
         return fleet.instance(call.path("instance")).thenApply(knownServer -> {
             InstanceKey key = knownServer.member().key();
-            Candidates candidates = Candidates.of(fleet.situation(key), key);
+            Candidates candidates = Candidates.of(fleet.planContext(key), key);
             return Reply.of(new BestCandidate(
                     key.toString(),
                     candidates.best().map(best -> best.key().toString()),

@@ -84,7 +84,7 @@ record DiscoveryResource(FleetLookup fleet, Discovery discovery, HttpSettings se
 
     private CompletionStage<Reply> forget(Call call) {
         return discovery
-                .forget(call, fleet.literal("instance", call.path("instance")))
+                .forget(call, fleet.parseKey("instance", call.path("instance")))
                 .thenApply(done -> Reply.noContent());
     }
 

@@ -141,7 +141,7 @@ record RecoveryResource(FleetLookup fleet, Recoveries recoveries) {
         Optional<ClusterRecoveries> present = cluster.flatMap(fleet::find)
                 .map(view -> ClusterRecoveries.of(
                         view.topology(), view.alias(), history().recoveries()));
-        Optional<InstanceKey> instance = call.query(INSTANCE.name()).map(text -> fleet.literal(INSTANCE.name(), text));
+        Optional<InstanceKey> instance = call.query(INSTANCE.name()).map(text -> fleet.parseKey(INSTANCE.name(), text));
         return (id, failure, successor) -> {
             boolean isOfCluster = cluster.isEmpty()
                     || hadName(failure, cluster.get())

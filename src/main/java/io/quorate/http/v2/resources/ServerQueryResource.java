@@ -82,8 +82,8 @@ final class ServerQueryResource {
         return fleet.instance(call.path("instance"))
                 .thenCombine(fleet.key(SOURCE.name(), source), (knownServer, key) -> {
                     InstanceKey instance = knownServer.member().key();
-                    PlanContext planContext =
-                            fleet.situation(instance, fleet.known(key).member().key());
+                    PlanContext planContext = fleet.planContext(
+                            instance, fleet.known(key).member().key());
                     Optional<Refusal> objection =
                             Compatibility.check(planContext, instance, key, call.isSet(BY_GTID.name()));
                     return Reply.of(new Compatible(

@@ -11,7 +11,7 @@ import io.quorate.operations.plan.RefusalCode;
 import io.quorate.operations.plan.Replica;
 import io.quorate.operations.plan.SingleServerPlans;
 import io.quorate.operations.plan.Step;
-import io.quorate.operations.plan.move.RelayLogLoss;
+import io.quorate.operations.plan.move.RelayLogLossCheck;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -75,6 +75,6 @@ public record DisableGtid(InstanceKey key) implements Operation {
                     key, replica.channel().name(), planContext.policy().replicaTimeout()));
         }
         PlanningResult plan = SingleServerPlans.ready("Switch GTID off for " + key, key, steps, replica.restart());
-        return RelayLogLoss.guard(planContext.topology(), replica, steps, plan);
+        return RelayLogLossCheck.guard(planContext.topology(), replica, steps, plan);
     }
 }

@@ -51,7 +51,7 @@ public record Detach(InstanceKey replica) implements Operation {
                                                 + r.source().reattached())
                                 .because(Cause.ALREADY_DETACHED.of(replica)))
                         : Optional.empty())
-                .check(r -> RelayLogLoss.check(planContext.topology(), r, r.source()))
+                .check(r -> RelayLogLossCheck.check(planContext.topology(), r, r.source()))
                 .plan(this::ready);
     }
 

@@ -32,7 +32,7 @@ record GtidMove(Replica replica, Instance source) {
                 .check(m -> MoveChecks.checkUniqueIdentity(planContext, replica.instance(), source))
                 .check(m -> checkGtidCompatible(replica, source))
                 .check(m -> MoveChecks.checkNotPurged(replica, source))
-                .check(m -> RelayLogLoss.check(planContext.topology(), replica, source.key()));
+                .check(m -> RelayLogLossCheck.check(planContext.topology(), replica, source.key()));
     }
 
     /** Whether the replica uses GTID positioning and the source supports the same kind of GTID. */

@@ -63,8 +63,8 @@ public record MakeLocalSource(InstanceKey replica) implements Operation {
     }
 
     private PlanningResult plan(Promotion promotion, PlanContext planContext) {
-        PlanningResult moveUp = MatchMove.isPossible(promotion.replica(), promotion.grandparent())
-                ? MatchMove.check(planContext, promotion.replica(), promotion.grandparent())
+        PlanningResult moveUp = PseudoGtidMove.isPossible(promotion.replica(), promotion.grandparent())
+                ? PseudoGtidMove.check(planContext, promotion.replica(), promotion.grandparent())
                         .plan(move -> Match.ready(move, planContext))
                 : GtidMove.check(planContext, promotion.replica(), promotion.grandparent())
                         .plan(move -> MoveByGtid.ready(move, planContext));
@@ -82,7 +82,8 @@ public record MakeLocalSource(InstanceKey replica) implements Operation {
         MoveBatch moveBatch = new MoveBatch(planContext, replica);
         for (Member sibling : planContext.replicasOf(promotion.source())) {
             if (!sibling.key().equals(replica)) {
-                moveBatch.addByGtidOrMatching(sibling.key(), promotion.replica().instance());
+                moveBatch.addByGtidOrPseudoGtid(
+                        sibling.key(), promotion.replica().instance());
             }
         }
         Stage siblings = moveBatch.stage("Place the siblings of " + replica + " below it");

@@ -39,11 +39,13 @@ public record Match(InstanceKey replica, InstanceKey below) implements Operation
     public PlanningResult plan(PlanContext planContext) {
         return planContext
                 .requireReplica(replica)
-                .then(r -> planContext.requireReachable(below).then(source -> MatchMove.check(planContext, r, source)))
+                .then(r -> planContext
+                        .requireReachable(below)
+                        .then(source -> PseudoGtidMove.check(planContext, r, source)))
                 .plan(move -> ready(move, planContext));
     }
 
-    static PlanningResult ready(MatchMove move, PlanContext planContext) {
+    static PlanningResult ready(PseudoGtidMove move, PlanContext planContext) {
         InstanceKey key = move.replica().key();
         InstanceKey source = move.source().key();
         return new PlanningResult.Ready(

@@ -70,7 +70,7 @@ public record MatchReplicas(InstanceKey source, InstanceKey below, String patter
         if (MoveMethods.canRepoint(planContext.topology(), replica.key(), below)) {
             moveBatch.addRepoint(replica.key(), below);
         } else {
-            moveBatch.addByMatching(replica.key(), target);
+            moveBatch.addByPseudoGtid(replica.key(), target);
         }
     }
 }

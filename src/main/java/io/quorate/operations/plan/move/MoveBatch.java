@@ -49,9 +49,9 @@ final class MoveBatch {
     }
 
     /** Adds a move by Pseudo-GTID. */
-    void addByMatching(InstanceKey replica, Instance source) {
-        Checked<MatchMove> move =
-                planContext.requireReplica(replica).then(r -> MatchMove.check(planContext, r, source));
+    void addByPseudoGtid(InstanceKey replica, Instance source) {
+        Checked<PseudoGtidMove> move =
+                planContext.requireReplica(replica).then(r -> PseudoGtidMove.check(planContext, r, source));
         move.value().ifPresent(m -> {
             risks.addAll(m.risks(planContext));
             add(m.steps(planContext, FailurePolicy.MARK_LOST));
@@ -60,14 +60,14 @@ final class MoveBatch {
     }
 
     /** Adds a move by GTID, or by Pseudo-GTID if only that is possible. */
-    void addByGtidOrMatching(InstanceKey replica, Instance source) {
+    void addByGtidOrPseudoGtid(InstanceKey replica, Instance source) {
         boolean isMatched = planContext
                 .requireReplica(replica)
                 .value()
-                .filter(r -> MatchMove.isPossible(r, source))
+                .filter(r -> PseudoGtidMove.isPossible(r, source))
                 .isPresent();
         if (isMatched) {
-            addByMatching(replica, source);
+            addByPseudoGtid(replica, source);
         } else {
             addByGtid(replica, source);
         }

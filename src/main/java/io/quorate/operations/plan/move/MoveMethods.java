@@ -34,12 +34,15 @@ final class MoveMethods {
     }
 
     /** Whether the replica does not use GTIDs and both servers report Pseudo-GTID. */
-    private static boolean isByMatching(Topology topology, InstanceKey replica, InstanceKey target) {
+    private static boolean isByPseudoGtid(Topology topology, InstanceKey replica, InstanceKey target) {
         Optional<Replica> r = topology.member(replica)
                 .flatMap(Member::instance)
                 .flatMap(i -> Replica.of(i).value());
         Optional<Instance> s = topology.member(target).flatMap(Member::instance);
-        return r.isPresent() && s.isPresent() && !s.get().isBinlogServer() && MatchMove.isPossible(r.get(), s.get());
+        return r.isPresent()
+                && s.isPresent()
+                && !s.get().isBinlogServer()
+                && PseudoGtidMove.isPossible(r.get(), s.get());
     }
 
     /**
@@ -54,7 +57,7 @@ final class MoveMethods {
         if (isByGtid(topology, replica, target)) {
             return Optional.of(new MoveByGtid(replica, target));
         }
-        if (isByMatching(topology, replica, target)) {
+        if (isByPseudoGtid(topology, replica, target)) {
             return Optional.of(new Match(replica, target));
         }
         Optional<InstanceKey> source = topology.sourceOf(replica).map(Member::key);

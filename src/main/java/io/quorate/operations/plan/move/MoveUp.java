@@ -72,20 +72,21 @@ public record MoveUp(InstanceKey replica) implements Operation {
 
     private static Checked<Chain> requireChain(Replica r, PlanContext planContext) {
         return source(r, planContext)
-                .then(m -> planContext.requireReachable(m.source()).map(g -> new Chain(r, m, g)));
+                .then(intermediate ->
+                        planContext.requireReachable(intermediate.source()).map(g -> new Chain(r, intermediate, g)));
     }
 
     /** Returns the replica's source, which must be reachable and itself a replica. */
     static Checked<Replica> source(Replica replica, PlanContext planContext) {
         return planContext
                 .requireReachable(replica.source())
-                .then(m -> m.isReplica() || m.isGroupSecondary()
-                        ? Replica.of(m)
+                .then(intermediate -> intermediate.isReplica() || intermediate.isGroupSecondary()
+                        ? Replica.of(intermediate)
                         : Checked.refused(Refusal.of(
                                         RefusalCode.NOT_A_REPLICA,
-                                        m.key() + ", the source of " + replica.key()
+                                        intermediate.key() + ", the source of " + replica.key()
                                                 + ", is the primary and has no source")
-                                .because(Cause.SOURCE_NOT_A_REPLICA.of(m.key()))));
+                                .because(Cause.SOURCE_NOT_A_REPLICA.of(intermediate.key()))));
     }
 
     private PlanningResult plan(Chain chain, PlanContext planContext) {
@@ -107,20 +108,20 @@ public record MoveUp(InstanceKey replica) implements Operation {
 
     private PlanningResult ready(Chain chain, PlanContext planContext) {
         Replica r = chain.replica();
-        Replica m = chain.source();
+        Replica intermediate = chain.source();
         InstanceKey grandparent = chain.grandparent().key();
         Plan plan = Plan.of(
                         Stage.of(
                                 "Stop both",
-                                PositionMove.stopAndReadLogEnd(m),
+                                PositionMove.stopAndReadLogEnd(intermediate),
                                 ServerSteps.of(replica, FailurePolicy.ABORT, r.stop())),
                         Stage.of(
-                                "Let " + replica + " catch up with " + m.key(),
+                                "Let " + replica + " catch up with " + intermediate.key(),
                                 new ServerSteps(
                                         replica,
                                         FailurePolicy.ABORT,
                                         PositionMove.runUntil(
-                                                r, new Position.EndOfLog(m.key()), planContext.policy()))),
+                                                r, new Position.EndOfLog(intermediate.key()), planContext.policy()))),
                         new Stage(
                                 "Place " + replica + " below " + grandparent,
                                 MoveBelow.withRestart(
@@ -128,12 +129,15 @@ public record MoveUp(InstanceKey replica) implements Operation {
                                                 replica,
                                                 FailurePolicy.ABORT,
                                                 PositionMove.changeSource(
-                                                        r, grandparent, m.executedPosition(), planContext.policy()),
+                                                        r,
+                                                        grandparent,
+                                                        intermediate.executedPosition(),
+                                                        planContext.policy()),
                                                 PositionMove.rollback(r)),
-                                        m)))
-                .finallySteps(PositionMove.restartSteps(r, m));
+                                        intermediate)))
+                .finallySteps(PositionMove.restartSteps(r, intermediate));
         return new PlanningResult.Ready(
-                plan, Prediction.of(replica, grandparent).withRisks(risks(m)));
+                plan, Prediction.of(replica, grandparent).withRisks(risks(intermediate)));
     }
 
     static List<String> risks(Replica source) {

@@ -54,7 +54,7 @@ public record Regroup(InstanceKey source) implements Operation {
 
     @Override
     public PlanningResult plan(PlanContext planContext) {
-        return plan(planContext, MoveBatch::addByGtidOrMatching);
+        return plan(planContext, MoveBatch::addByGtidOrPseudoGtid);
     }
 
     /** Adds the move of one replica below the chosen replica. */

@@ -34,6 +34,6 @@ public record RegroupByMatching(InstanceKey source) implements Operation {
     @Override
     public PlanningResult plan(PlanContext planContext) {
         return new Regroup(source)
-                .plan(planContext, (moveBatch, replica, chosen) -> moveBatch.addByMatching(replica, chosen));
+                .plan(planContext, (moveBatch, replica, chosen) -> moveBatch.addByPseudoGtid(replica, chosen));
     }
 }

@@ -105,7 +105,7 @@ public record Rejoin(InstanceKey server, InstanceKey below, boolean isCloned) im
     }
 
     private PlanningResult planWithoutClone(Checked<Pair> pair, PlanContext planContext) {
-        return pair.check(p -> ReusedGtids.check(server, p.successor(), planContext))
+        return pair.check(p -> ReusedGtidCheck.check(server, p.successor(), planContext))
                 .check(Rejoin::checkNoErrantTransactions)
                 .check(Rejoin::checkNoUniqueRelayLogs)
                 .check(Rejoin::checkNoGap)
@@ -233,7 +233,7 @@ public record Rejoin(InstanceKey server, InstanceKey below, boolean isCloned) im
         boolean isKnown = !pair.rejoining().channels().isEmpty()
                 || pair.rejoining().replicationCredentialsAvailable()
                 || accountSource(planContext)
-                        .filter(l -> l.instance().replicationCredentialsAvailable())
+                        .filter(sibling -> sibling.instance().replicationCredentialsAvailable())
                         .isPresent();
         return isKnown
                 ? Optional.empty()
@@ -272,8 +272,8 @@ public record Rejoin(InstanceKey server, InstanceKey below, boolean isCloned) im
         }
         steps.add(new Step.ReadPositions(server));
         steps.add(new Step.AwaitSource(server, below, planContext.policy().replicaTimeout()));
-        accountSource.ifPresent(l -> steps.add(
-                new Step.CopyAccount(server, channel, l.key(), l.channel().name())));
+        accountSource.ifPresent(sibling -> steps.add(new Step.CopyAccount(
+                server, channel, sibling.key(), sibling.channel().name())));
         if (accountSource.isEmpty() && pair.rejoining().replicationCredentialsAvailable()) {
             steps.add(new Step.Perform(server, new ServerAction.RenewAccount(channel, needsTlsOff(pair))));
         }
@@ -339,7 +339,7 @@ public record Rejoin(InstanceKey server, InstanceKey below, boolean isCloned) im
             return List.of();
         }
         Set<ScheduledEvents.Name> shared = accountSource
-                .map(l -> Set.copyOf(l.instance().events().running()))
+                .map(sibling -> Set.copyOf(sibling.instance().events().running()))
                 .orElse(Set.of());
         return pair.rejoining().events().withStatus(ScheduledEvents.Status.ENABLED).stream()
                 .filter(name -> !shared.contains(name))

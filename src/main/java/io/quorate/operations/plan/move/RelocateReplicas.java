@@ -91,7 +91,7 @@ public record RelocateReplicas(InstanceKey source, InstanceKey below, String pat
         if (method.filter(Repoint.class::isInstance).isPresent()) {
             moveBatch.addRepoint(replica.key(), below);
         } else if (method.filter(Match.class::isInstance).isPresent()) {
-            moveBatch.addByMatching(replica.key(), target);
+            moveBatch.addByPseudoGtid(replica.key(), target);
         } else if (replica.channel().usesGtid()) {
             moveBatch.addByGtid(replica.key(), target);
         } else {

@@ -74,7 +74,7 @@ public record Repoint(InstanceKey replica, Optional<InstanceKey> below) implemen
                 .check(p -> MoveChecks.checkNoCycle(planContext, p.replica().key(), source))
                 .check(p -> MoveChecks.checkCompatible(planContext, p.replica().instance(), p.source()))
                 .check(Repoint::checkPosition)
-                .check(p -> RelayLogLoss.check(planContext.topology(), p.replica(), source));
+                .check(p -> RelayLogLossCheck.check(planContext.topology(), p.replica(), source));
     }
 
     private static Optional<Refusal> checkNotDetached(Replica replica, InstanceKey source) {

@@ -68,37 +68,40 @@ public record TakeSource(InstanceKey replica) implements Operation {
                 .requireReplica(replica)
                 .check(r -> Replica.checkNotGroupSecondary(r.instance()))
                 .then(r -> MoveUp.source(r, planContext)
-                        .then(m -> planContext.requireReachable(m.source()).map(g -> new Chain(r, m, g))))
+                        .then(source ->
+                                planContext.requireReachable(source.source()).map(g -> new Chain(r, source, g))))
                 .check(TakeSource::checkNotCoPrimaries)
-                .check(t -> MoveChecks.checkCompatible(planContext, t.replica().instance(), t.grandparent()))
-                .check(t -> MoveChecks.checkCompatible(
-                        planContext, t.source().instance(), t.replica().instance()))
-                .plan(t -> isByGtid(t) ? byGtid(t, planContext) : byPosition(t, planContext));
+                .check(chain ->
+                        MoveChecks.checkCompatible(planContext, chain.replica().instance(), chain.grandparent()))
+                .check(chain -> MoveChecks.checkCompatible(
+                        planContext, chain.source().instance(), chain.replica().instance()))
+                .plan(chain -> isByGtid(chain) ? byGtid(chain, planContext) : byPosition(chain, planContext));
     }
 
-    private static Optional<Refusal> checkNotCoPrimaries(Chain t) {
-        return t.source().source().equals(t.replica().key())
+    private static Optional<Refusal> checkNotCoPrimaries(Chain chain) {
+        return chain.source().source().equals(chain.replica().key())
                 ? Optional.of(Refusal.of(
                                 RefusalCode.RING,
-                                t.replica().key() + " and " + t.source().key() + " replicate from each other")
-                        .because(Cause.SOURCE_IS_CO_PRIMARY.of(t.source().key())))
+                                chain.replica().key() + " and " + chain.source().key() + " replicate from each other")
+                        .because(Cause.SOURCE_IS_CO_PRIMARY.of(chain.source().key())))
                 : Optional.empty();
     }
 
-    private static boolean isByGtid(Chain t) {
-        return GtidMove.isPossible(t.replica(), t.grandparent())
-                && GtidMove.isPossible(t.source(), t.replica().instance());
+    private static boolean isByGtid(Chain chain) {
+        return GtidMove.isPossible(chain.replica(), chain.grandparent())
+                && GtidMove.isPossible(chain.source(), chain.replica().instance());
     }
 
-    private PlanningResult byGtid(Chain t, PlanContext planContext) {
-        return Checked.of(t)
-                .check(x -> MoveChecks.checkNotPurged(t.replica(), t.grandparent()))
-                .check(x -> MoveChecks.checkNotPurged(t.source(), t.replica().instance()))
+    private PlanningResult byGtid(Chain chain, PlanContext planContext) {
+        return Checked.of(chain)
+                .check(x -> MoveChecks.checkNotPurged(chain.replica(), chain.grandparent()))
+                .check(x -> MoveChecks.checkNotPurged(
+                        chain.source(), chain.replica().instance()))
                 .plan(x -> ready(
-                        t,
+                        chain,
                         Plan.of(
-                                stage(t.replica(), t.grandparent().key(), planContext),
-                                stage(t.source(), t.replica().key(), planContext))));
+                                stage(chain.replica(), chain.grandparent().key(), planContext),
+                                stage(chain.source(), chain.replica().key(), planContext))));
     }
 
     private static Stage stage(Replica replica, InstanceKey target, PlanContext planContext) {
@@ -107,31 +110,31 @@ public record TakeSource(InstanceKey replica) implements Operation {
                 GtidMove.steps(replica, target, replica.positioning(), planContext.policy(), FailurePolicy.ABORT));
     }
 
-    private PlanningResult byPosition(Chain t, PlanContext planContext) {
-        return Checked.of(t)
-                .check(x ->
-                        MoveChecks.checkKeepsGtid(t.replica(), t.grandparent().key()))
-                .check(x -> MoveChecks.checkKeepsGtid(t.source(), replica))
-                .check(x -> MoveChecks.checkReplicatingWithinLag(t.replica(), planContext))
-                .plan(x -> ready(t, planByCoordinates(t, planContext)));
+    private PlanningResult byPosition(Chain chain, PlanContext planContext) {
+        return Checked.of(chain)
+                .check(x -> MoveChecks.checkKeepsGtid(
+                        chain.replica(), chain.grandparent().key()))
+                .check(x -> MoveChecks.checkKeepsGtid(chain.source(), replica))
+                .check(x -> MoveChecks.checkReplicatingWithinLag(chain.replica(), planContext))
+                .plan(x -> ready(chain, planByCoordinates(chain, planContext)));
     }
 
-    private Plan planByCoordinates(Chain t, PlanContext planContext) {
-        Replica r = t.replica();
-        Replica m = t.source();
-        InstanceKey grandparent = t.grandparent().key();
+    private Plan planByCoordinates(Chain chain, PlanContext planContext) {
+        Replica r = chain.replica();
+        Replica source = chain.source();
+        InstanceKey grandparent = chain.grandparent().key();
         List<Step> catchUp =
-                new ArrayList<>(PositionMove.runUntil(r, new Position.EndOfLog(m.key()), planContext.policy()));
+                new ArrayList<>(PositionMove.runUntil(r, new Position.EndOfLog(source.key()), planContext.policy()));
         catchUp.add(new Step.ReadLogEnd(replica));
         List<Step> repointSource =
-                PositionMove.changeSource(m, replica, new Position.EndOfLog(replica), planContext.policy());
+                PositionMove.changeSource(source, replica, new Position.EndOfLog(replica), planContext.policy());
         return Plan.of(
                         Stage.of(
                                 "Stop both",
-                                PositionMove.stopAndReadLogEnd(m),
+                                PositionMove.stopAndReadLogEnd(source),
                                 ServerSteps.of(replica, FailurePolicy.ABORT, r.stop())),
                         Stage.of(
-                                "Let " + replica + " catch up with " + m.key(),
+                                "Let " + replica + " catch up with " + source.key(),
                                 new ServerSteps(replica, FailurePolicy.ABORT, catchUp)),
                         Stage.of(
                                 "Place " + replica + " below " + grandparent,
@@ -139,19 +142,23 @@ public record TakeSource(InstanceKey replica) implements Operation {
                                         replica,
                                         FailurePolicy.ABORT,
                                         PositionMove.changeSource(
-                                                r, grandparent, m.executedPosition(), planContext.policy()),
+                                                r, grandparent, source.executedPosition(), planContext.policy()),
                                         PositionMove.rollback(r))),
                         Stage.of(
-                                "Place " + m.key() + " below " + replica,
-                                new ServerSteps(m.key(), FailurePolicy.ABORT, repointSource, PositionMove.rollback(m))))
-                .finallySteps(PositionMove.restartSteps(r, m));
+                                "Place " + source.key() + " below " + replica,
+                                new ServerSteps(
+                                        source.key(),
+                                        FailurePolicy.ABORT,
+                                        repointSource,
+                                        PositionMove.rollback(source))))
+                .finallySteps(PositionMove.restartSteps(r, source));
     }
 
-    private PlanningResult ready(Chain t, Plan plan) {
+    private PlanningResult ready(Chain chain, Plan plan) {
         return new PlanningResult.Ready(
                 plan,
-                Prediction.of(replica, t.grandparent().key())
-                        .withSource(t.source().key(), replica)
-                        .withRisks(MoveUp.risks(t.source())));
+                Prediction.of(replica, chain.grandparent().key())
+                        .withSource(chain.source().key(), replica)
+                        .withRisks(MoveUp.risks(chain.source())));
     }
 }

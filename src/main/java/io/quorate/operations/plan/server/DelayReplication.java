@@ -12,7 +12,7 @@ import io.quorate.operations.plan.ServerAction;
 import io.quorate.operations.plan.SingleServerPlans;
 import io.quorate.operations.plan.Step;
 import io.quorate.operations.plan.Step.Threads;
-import io.quorate.operations.plan.move.RelayLogLoss;
+import io.quorate.operations.plan.move.RelayLogLossCheck;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -64,7 +64,7 @@ public record DelayReplication(InstanceKey key, Duration delay) implements Opera
                 .orElse(List.of());
         steps.addAll(restart);
         PlanningResult plan = SingleServerPlans.ready("Delay replication on " + key, key, steps, restart);
-        return RelayLogLoss.guard(planContext.topology(), replica, steps, plan);
+        return RelayLogLossCheck.guard(planContext.topology(), replica, steps, plan);
     }
 
     /** Changing the delay requires a stopped SQL thread on MySQL, and both threads stopped on MariaDB. */

@@ -13,7 +13,7 @@ import io.quorate.operations.plan.ServerAction;
 import io.quorate.operations.plan.SingleServerPlans;
 import io.quorate.operations.plan.Step;
 import io.quorate.operations.plan.Step.Threads;
-import io.quorate.operations.plan.move.RelayLogLoss;
+import io.quorate.operations.plan.move.RelayLogLossCheck;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -95,6 +95,6 @@ public record SkipQuery(InstanceKey key) implements Operation {
                 SingleServerPlans.ready("Skip the transaction that fails on " + key, key, steps, rollback),
                 List.of("The changes of the skipped transaction will be missing on " + key + " ("
                         + replica.channel().sqlError() + ")"));
-        return RelayLogLoss.guard(planContext.topology(), replica, steps, plan);
+        return RelayLogLossCheck.guard(planContext.topology(), replica, steps, plan);
     }
 }

@@ -11,7 +11,7 @@ import io.quorate.operations.plan.Replica;
 import io.quorate.operations.plan.SingleServerPlans;
 import io.quorate.operations.plan.Step;
 import io.quorate.operations.plan.Step.Threads;
-import io.quorate.operations.plan.move.RelayLogLoss;
+import io.quorate.operations.plan.move.RelayLogLossCheck;
 import java.util.ArrayList;
 import java.util.List;
 
@@ -71,6 +71,6 @@ public record StartReplica(InstanceKey key, boolean isRestart) implements Operat
                 SingleServerPlans.ready(
                         (isRestart ? "Restart" : "Start") + " replication on " + key, key, steps, rollback),
                 semiSync.risks());
-        return RelayLogLoss.guard(planContext.topology(), replica, steps, plan);
+        return RelayLogLossCheck.guard(planContext.topology(), replica, steps, plan);
     }
 }

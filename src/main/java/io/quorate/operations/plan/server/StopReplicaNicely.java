@@ -10,7 +10,7 @@ import io.quorate.operations.plan.Replica;
 import io.quorate.operations.plan.SingleServerPlans;
 import io.quorate.operations.plan.Step;
 import io.quorate.operations.plan.Step.Threads;
-import io.quorate.operations.plan.move.RelayLogLoss;
+import io.quorate.operations.plan.move.RelayLogLossCheck;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -75,6 +75,6 @@ public record StopReplicaNicely(InstanceKey key, Duration limit) implements Oper
         steps.add(new Step.StopReplication(key, channel, Threads.BOTH));
         PlanningResult plan = SingleServerPlans.ready(
                 "Apply the relay logs and stop replication on " + key, key, steps, replica.restart());
-        return RelayLogLoss.guard(planContext.topology(), replica, steps, plan);
+        return RelayLogLossCheck.guard(planContext.topology(), replica, steps, plan);
     }
 }

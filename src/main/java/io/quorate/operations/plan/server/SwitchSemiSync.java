@@ -12,7 +12,7 @@ import io.quorate.operations.plan.SingleServerPlans;
 import io.quorate.operations.plan.Step;
 import io.quorate.operations.plan.Step.SetSemiSync.Side;
 import io.quorate.operations.plan.Step.Threads;
-import io.quorate.operations.plan.move.RelayLogLoss;
+import io.quorate.operations.plan.move.RelayLogLossCheck;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -74,7 +74,8 @@ public record SwitchSemiSync(InstanceKey key, Side side, boolean on) implements 
                         : List.of(key + " has not loaded both semi-sync plugins: this fails without the "
                                 + (side == Side.SOURCE ? "source" : "replica") + " plugin"));
         return runningChannel
-                .map(channel -> RelayLogLoss.guard(planContext.topology(), new Replica(instance, channel), steps, plan))
+                .map(channel ->
+                        RelayLogLossCheck.guard(planContext.topology(), new Replica(instance, channel), steps, plan))
                 .orElse(plan);
     }
 }

@@ -96,7 +96,7 @@ final class ArteryInternals {
      * connections, so without keepalive a connection that the peer abandoned during a partition would stay open
      * forever.
      */
-    void closeWhenAbandoned(ActorRef connectionActor) {
+    void enableKeepAlive(ActorRef connectionActor) {
         if (connectionActor instanceof ActorRefWithCell local
                 && local.underlying() instanceof ActorCell cell
                 && cell.actor() instanceof TcpIncomingConnection connection) {

@@ -133,7 +133,7 @@ final class LinkRepair {
                     .ifPresent(daemon -> system.getEventStream().unsubscribe(daemon, QuarantinedEvent.class));
         } else if (message instanceof ActorIdentity reply
                 && ArteryInternals.TCP_CONNECTIONS.equals(reply.correlationId())) {
-            reply.getActorRef().ifPresent(artery::closeWhenAbandoned);
+            reply.getActorRef().ifPresent(artery::enableKeepAlive);
         } else if (message instanceof ActorIdentity reply) {
             // When a reconnect discards a ping, this node's dead letter actor answers it. That reply has no actor
             // reference and must not count.

@@ -58,7 +58,7 @@ public final class Sessions {
             new Limits(EXTENDED_VERSION, EXTENDED_REQUESTS, MAX_REQUESTS / 2, MAX_AGE.toMillis(), EXTENDED_BYTES);
 
     /** A result with its log time. */
-    record Remembered(RequestId request, Bytes result, long stampMillis) {
+    record StoredResult(RequestId request, Bytes result, long stampMillis) {
         long bytes() {
             return (long) ENTRY_OVERHEAD + request.text().length() + result.size();
         }
@@ -67,9 +67,9 @@ public final class Sessions {
     private final Limits limits;
     private final long bytes;
     private final PMap<String, Bytes> results;
-    private final PQueue<Remembered> byAge;
+    private final PQueue<StoredResult> byAge;
 
-    private Sessions(Limits limits, long bytes, PMap<String, Bytes> results, PQueue<Remembered> byAge) {
+    private Sessions(Limits limits, long bytes, PMap<String, Bytes> results, PQueue<StoredResult> byAge) {
         this.limits = limits;
         this.bytes = bytes;
         this.results = results;
@@ -108,9 +108,9 @@ public final class Sessions {
         if (results.containsKey(request.text())) {
             return this;
         }
-        Remembered added = new Remembered(request, result, stampMillis);
+        StoredResult added = new StoredResult(request, result, stampMillis);
         long total = bytes + added.bytes();
-        PQueue<Remembered> queue = byAge.plus(added);
+        PQueue<StoredResult> queue = byAge.plus(added);
         PMap<String, Bytes> table = results.plus(request.text(), result);
         while (queue.size() > limits.requests()
                 || total > limits.bytes()
@@ -133,7 +133,7 @@ public final class Sessions {
         try (DataOutputStream out = new DataOutputStream(buffer)) {
             out.writeByte(limits.version());
             out.writeInt(size());
-            for (Remembered entry : byAge) {
+            for (StoredResult entry : byAge) {
                 out.writeUTF(entry.request().text());
                 out.writeInt(entry.result().size());
                 out.write(entry.result().unsafeArray());
@@ -169,7 +169,7 @@ public final class Sessions {
                 byte[] result = new byte[in.readInt()];
                 in.readFully(result);
                 // Nothing is evicted here: the restored table must equal that of a node that kept running.
-                Remembered entry = new Remembered(request, Bytes.owning(result), in.readLong());
+                StoredResult entry = new StoredResult(request, Bytes.owning(result), in.readLong());
                 table = new Sessions(
                         table.limits,
                         table.bytes + entry.bytes(),

@@ -48,7 +48,7 @@ public record WritabilityAdjustment(InstanceKey key) implements Adjustment {
     private Optional<Refusal> reasonAgainst(Instance instance, PlanContext planContext) {
         Optional<PrimaryRole> role = planContext.member(key).flatMap(PrimaryRole::toRestore);
         if (!instance.isReadOnly()) {
-            if (role.filter(before -> !before.isHeldBy(instance)).isEmpty()) {
+            if (role.filter(before -> !before.isRestoredOn(instance)).isEmpty()) {
                 return refused(key + " is already writable");
             }
             int required = role.flatMap(before -> before.semiSyncFor(instance))

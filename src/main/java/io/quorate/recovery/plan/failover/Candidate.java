@@ -160,7 +160,7 @@ record Candidate(
      * Whether the replica's relay logs stay unapplied during a failover, because the replica is delayed or its SQL
      * thread has failed. Other replicas then cannot copy those transactions.
      */
-    boolean withholdsRelayLogs() {
+    boolean leavesRelayLogsUnapplied() {
         return isDelayed() || channel.sqlError().isPresent();
     }
 
@@ -169,14 +169,14 @@ record Candidate(
      * GTIDs.
      */
     Optional<GtidSet> offeredGtids() {
-        return (withholdsRelayLogs() ? executed : receivedGtids()).map(this::withoutErrant);
+        return (leavesRelayLogsUnapplied() ? executed : receivedGtids()).map(this::withoutErrant);
     }
 
     /** As {@link #offeredGtids()}, by GTID or by binlog coordinates. */
     Optional<ReplicationProgress> offered() {
         return offeredGtids()
                 .<ReplicationProgress>map(ReplicationProgress.Transactions::new)
-                .or(() -> binlogPosition().filter(at -> isApplied() || !withholdsRelayLogs()));
+                .or(() -> binlogPosition().filter(at -> isApplied() || !leavesRelayLogsUnapplied()));
     }
 
     /**

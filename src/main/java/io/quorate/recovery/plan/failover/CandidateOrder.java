@@ -1,7 +1,7 @@
 package io.quorate.recovery.plan.failover;
 
 import io.quorate.model.Member;
-import io.quorate.model.Place;
+import io.quorate.model.ServerLocation;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
@@ -47,7 +47,7 @@ final class CandidateOrder {
     /**
      * The part of the order that ignores received transactions, which change between probes while the primary is alive.
      */
-    static Comparator<Candidate> stableOrder(Place failedLocation) {
+    static Comparator<Candidate> stableOrder(ServerLocation failedLocation) {
         return Comparator.<Candidate, Boolean>comparing(c -> c.backlog() >= LARGE_BACKLOG)
                 .thenComparing(c -> !c.instance().binaryLog().canFeedReplicas())
                 .thenComparingInt(c -> c.instance().version().major())

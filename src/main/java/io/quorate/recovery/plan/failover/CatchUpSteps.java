@@ -59,7 +59,7 @@ final class CatchUpSteps {
         List<ServerSteps> servers = new ArrayList<>();
         servers.add(new ServerSteps(key, FailurePolicy.ABORT, steps));
         if (!donor.isApplied()
-                && !donor.withholdsRelayLogs()
+                && !donor.leavesRelayLogsUnapplied()
                 && !donor.channel().sqlThread().isRunning()) {
             servers.add(ServerSteps.of(
                     donor.key(),

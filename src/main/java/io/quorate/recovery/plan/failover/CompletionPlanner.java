@@ -59,7 +59,7 @@ public final class CompletionPlanner {
         SortedMap<InstanceKey, String> unreachable = new TreeMap<>(measurement.failures());
         OrphanedReplicas.unreachable(failure.topology(), failure.failed())
                 .forEach(member -> unreachable.putIfAbsent(member.key(), "it is unreachable"));
-        CandidateSet remaining = CandidateSet.of(failure, withoutFollowers(measurement.positions(), successor.key()));
+        CandidateSet remaining = CandidateSet.of(failure, withoutRepointed(measurement.positions(), successor.key()));
         Optional<ReplicationProgress> reached = remaining.areComparedByCoordinates()
                 ? Optional.empty()
                 : successor.gtid().executed().map(ReplicationProgress.Transactions::new);
@@ -88,7 +88,7 @@ public final class CompletionPlanner {
      * Removes the replicas that already replicate from the successor. The successor takes writes, so these replicas may
      * hold transactions newer than its last probe, and would wrongly appear to be ahead of it.
      */
-    private static Map<InstanceKey, ReplicaPosition> withoutFollowers(
+    private static Map<InstanceKey, ReplicaPosition> withoutRepointed(
             Map<InstanceKey, ReplicaPosition> positions, InstanceKey successor) {
         Map<InstanceKey, ReplicaPosition> remaining = new TreeMap<>(positions);
         remaining

@@ -3,10 +3,10 @@ package io.quorate.recovery.plan.failover;
 import io.quorate.model.ApplierSettings;
 import io.quorate.model.Instance;
 import io.quorate.model.Member;
-import io.quorate.model.Place;
 import io.quorate.model.Privileges;
 import io.quorate.model.PromotionRule;
 import io.quorate.model.ReplicationGap;
+import io.quorate.model.ServerLocation;
 import io.quorate.model.gtid.GtidSource;
 import io.quorate.model.gtid.OracleGtidSet;
 import io.quorate.recovery.plan.Drawback;
@@ -192,8 +192,8 @@ final class EligibilityRules {
                     + " is unknown, and failover to another location is not allowed"));
             return;
         }
-        Place failedLocation = failed.place();
-        Place candidateLocation = candidate.place();
+        ServerLocation failedLocation = failed.place();
+        ServerLocation candidateLocation = candidate.place();
         if (constraints.sameDataCenter() && !failedLocation.dataCenter().equals(candidateLocation.dataCenter())) {
             found.add(Objection.forbidden("it is in data center '" + candidateLocation.dataCenter() + "', not in '"
                     + failedLocation.dataCenter() + "' ("

@@ -63,7 +63,7 @@ public record InFlightRisk(
 
     private static boolean canObtainFrom(Candidate candidate, Candidate holder, RecoveryPolicy policy) {
         return candidate.key().equals(holder.key())
-                || (!holder.withholdsRelayLogs() && CatchUp.canDonate(holder, candidate, policy));
+                || (!holder.leavesRelayLogsUnapplied() && CatchUp.canDonate(holder, candidate, policy));
     }
 
     private static List<InstanceKey> keys(List<Candidate> replicas) {

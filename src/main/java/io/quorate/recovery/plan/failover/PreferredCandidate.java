@@ -1,7 +1,7 @@
 package io.quorate.recovery.plan.failover;
 
-import io.quorate.model.Place;
 import io.quorate.model.PromotionRule;
+import io.quorate.model.ServerLocation;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Predicate;
@@ -16,7 +16,7 @@ import java.util.function.Predicate;
 final class PreferredCandidate {
 
     private final Candidate first;
-    private final Place failedLocation;
+    private final ServerLocation failedLocation;
     private final List<Candidate> alternatives;
 
     /**
@@ -25,7 +25,7 @@ final class PreferredCandidate {
      * @param alternatives eligible candidates that can take over from {@code first}, best first; the earliest that
      *     matches a rule is chosen
      */
-    PreferredCandidate(Candidate first, Place failedLocation, List<Candidate> alternatives) {
+    PreferredCandidate(Candidate first, ServerLocation failedLocation, List<Candidate> alternatives) {
         this.first = first;
         this.failedLocation = failedLocation;
         this.alternatives =
@@ -77,7 +77,7 @@ final class PreferredCandidate {
         return candidate.rule() == PromotionRule.NEUTRAL;
     }
 
-    private static boolean isAt(Place location, Candidate candidate) {
+    private static boolean isAt(ServerLocation location, Candidate candidate) {
         return candidate.member().place().isSameAs(location);
     }
 

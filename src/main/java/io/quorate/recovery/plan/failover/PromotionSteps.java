@@ -89,7 +89,7 @@ final class PromotionSteps {
     }
 
     private Optional<Step> semiSyncSettings(Candidate successor, List<Move> moves) {
-        return PrimaryRole.intended(failure.failedMember())
+        return PrimaryRole.withIntendedSemiSync(failure.failedMember())
                 .filter(old -> policy.promotion().isApplied())
                 .flatMap(old -> SemiSyncSettings.inherited(
                         old.semiSync(), successor.instance().semiSync(), semiSyncReplicaCount(moves)))
@@ -112,7 +112,7 @@ final class PromotionSteps {
      */
     private boolean inheritsSemiSyncSource(Candidate successor, List<Move> moves) {
         SemiSync own = successor.instance().semiSync();
-        return PrimaryRole.intended(failure.failedMember())
+        return PrimaryRole.withIntendedSemiSync(failure.failedMember())
                         .filter(old -> old.semiSync().sourceEnabled())
                         .isPresent()
                 && !own.sourceEnabled()

@@ -79,7 +79,7 @@ final class RepointPlan {
     boolean isAhead(Candidate replica) {
         return lost.containsKey(replica.key())
                 && replica.isProgressClean()
-                && surplus(replica).isPresent();
+                && describeExtraTransactions(replica).isPresent();
     }
 
     private void add(Candidate replica) {
@@ -98,7 +98,7 @@ final class RepointPlan {
             lost.put(replica.key(), "it cannot be repointed without GTIDs");
             return;
         }
-        Optional<String> surplus = surplus(replica);
+        Optional<String> surplus = describeExtraTransactions(replica);
         Optional<String> gap = reasonCannotCatchUp(replica, replica.executed());
         boolean isGapReceived = gap.isPresent()
                 && replica.canApply()
@@ -126,7 +126,7 @@ final class RepointPlan {
     /**
      * Describes what the replica has and the new primary cannot get; empty if there is nothing, or if that is unknown.
      */
-    private Optional<String> surplus(Candidate replica) {
+    private Optional<String> describeExtraTransactions(Candidate replica) {
         Optional<ReplicationProgress> own = replica.progress();
         return own.flatMap(replicaProgress -> newPrimary
                 .reached()
@@ -156,7 +156,8 @@ final class RepointPlan {
             classify(
                     replica,
                     PositioningMethod.PSEUDO_GTID,
-                    surplus(replica).or(() -> hasPseudoGtid ? Optional.empty() : describeUnmappedPosition(replica)),
+                    describeExtraTransactions(replica)
+                            .or(() -> hasPseudoGtid ? Optional.empty() : describeUnmappedPosition(replica)),
                     false);
         }
     }

@@ -2,8 +2,8 @@ package io.quorate.recovery.plan.failover;
 
 import io.quorate.model.Instance;
 import io.quorate.model.InstanceKey;
-import io.quorate.model.Place;
 import io.quorate.model.SemiSync;
+import io.quorate.model.ServerLocation;
 import io.quorate.recovery.plan.CandidateVerdict;
 import io.quorate.recovery.plan.RecoveryPolicy;
 import java.util.ArrayList;
@@ -104,7 +104,7 @@ final class Selection {
         return catchUps.getOrDefault(candidate.key(), CatchUp.NONE);
     }
 
-    private Place failedLocation() {
+    private ServerLocation failedLocation() {
         return failure.failedMember().place();
     }
 

@@ -1,7 +1,7 @@
 package io.quorate.recovery.plan.failover;
 
 import io.quorate.model.InstanceKey;
-import io.quorate.model.Place;
+import io.quorate.model.ServerLocation;
 import io.quorate.model.Topology;
 import io.quorate.recovery.plan.CandidateVerdict;
 import io.quorate.recovery.plan.RecoveryPolicy;
@@ -25,7 +25,7 @@ public final class TakeoverCandidates {
 
     private final CandidateSet candidateSet;
     private final Map<InstanceKey, List<Objection>> objections = new HashMap<>();
-    private final Place primaryLocation;
+    private final ServerLocation primaryLocation;
 
     /**
      * Evaluates the primary's direct replicas.
@@ -89,7 +89,7 @@ public final class TakeoverCandidates {
     }
 
     /** The replicas with objections, sorted by key. */
-    public List<CandidateVerdict> refused() {
+    public List<CandidateVerdict> ineligibleVerdicts() {
         return new Eligibility(objections, Optional.empty()).verdicts();
     }
 }

@@ -71,7 +71,7 @@ final class RelocationAttempts {
     }
 
     private PlanningResult plan(InstanceKey target, List<InstanceKey> replicas) {
-        return new RelocateReplicas(state.failed(), target, exactPattern(replicas)).plan(state.situation());
+        return new RelocateReplicas(state.failed(), target, exactPattern(replicas)).plan(state.planContext());
     }
 
     private static String exactPattern(List<InstanceKey> keys) {

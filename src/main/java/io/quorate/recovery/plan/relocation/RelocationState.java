@@ -46,7 +46,7 @@ public record RelocationState(
         givenUp = Set.copyOf(givenUp);
     }
 
-    PlanContext situation() {
+    PlanContext planContext() {
         return new PlanContext(topology, policy, now);
     }
 

@@ -133,14 +133,14 @@ public record RetryPlanner(RecoveryRecord recovery, RecoveryPolicy policy, Optio
         }
         // A new primary will never get the replica's extra transactions, and repointing would delete the relay logs
         // that hold them, so give up. Any other new source may just be lagging, so wait.
-        return surplus(replica, target)
+        return extraTransactions(replica, target)
                 .map(surplus -> recovery.kind().replacesPrimary()
                         ? new GiveUp("it holds transactions that " + target.key() + " lacks: " + surplus.toLine())
                         : new Wait("it is ahead of " + target.key()));
     }
 
     /** What the replica received and the target lacks; the replica's own errant transactions do not count. */
-    private static Optional<GtidSet> surplus(Replica replica, Instance target) {
+    private static Optional<GtidSet> extraTransactions(Replica replica, Instance target) {
         Instance server = replica.instance();
         return server.gtid()
                 .executed()

@@ -146,7 +146,7 @@ public final class TakeoverPlanner {
                 .orElseGet(() -> Checked.refused(new Refusal(
                                 RefusalCode.NOBODY,
                                 "no replica of " + primary + " may be promoted: "
-                                        + choice.refused().stream()
+                                        + choice.ineligibleVerdicts().stream()
                                                 .map(CandidateVerdict::describe)
                                                 .collect(Collectors.joining("; ")),
                                 "name a target explicitly to override the optional checks")

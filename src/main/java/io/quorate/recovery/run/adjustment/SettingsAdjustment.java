@@ -127,7 +127,7 @@ public final class SettingsAdjustment implements Procedure {
     private Finished apply(Plan plan, Topology seen) {
         PlanReport report = context.run(plan);
         progress.add(report);
-        report.failures().forEach(failed -> progress.error(failed.stateLeft()));
+        report.failures().forEach(failed -> progress.error(failed.describeState()));
         if (report.interruption().isPresent()) {
             return new Finished(failed("interrupted: " + report.interruption().get()), report.interruption());
         }

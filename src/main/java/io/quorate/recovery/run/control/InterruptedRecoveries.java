@@ -40,7 +40,7 @@ public final class InterruptedRecoveries {
      * How long to try to resume a recovery before abandoning it. A node that has just started needs time to probe the
      * servers.
      */
-    private static final Duration RESUME_WITHIN = Duration.ofSeconds(20);
+    private static final Duration RESUME_TIMEOUT = Duration.ofSeconds(20);
 
     /**
      * When to abandon a running recovery that was imported from another failover system. Quorate cannot resume such a
@@ -54,19 +54,19 @@ public final class InterruptedRecoveries {
      * How long a new leader waits before it runs the pending hooks of another node's recovery. After this time the
      * leader knows whether that node is alive; a live node finishes its own hooks.
      */
-    private static final Duration HOOKS_NOT_BEFORE = Duration.ofSeconds(1);
+    private static final Duration HOOK_DELAY_IF_NODE_DEAD = Duration.ofSeconds(1);
 
     /**
      * How long a new leader waits for a live node to finish its hooks. The limit is needed because a node that has
      * restarted is alive but never finishes them.
      */
-    private static final Duration HOOKS_AT_LATEST = Duration.ofSeconds(30);
+    private static final Duration HOOK_DELAY_IF_NODE_ALIVE = Duration.ofSeconds(30);
 
     /**
      * Pending hooks are skipped if the recovery ended longer ago than this. Moving an IP address or updating a proxy
      * that late does more harm than good.
      */
-    private static final Duration HOOKS_WITHIN = Duration.ofMinutes(10);
+    private static final Duration MAX_PENDING_HOOK_AGE = Duration.ofMinutes(10);
 
     private final ReplicatedLog log;
     private final Tasks tasks;
@@ -172,11 +172,11 @@ public final class InterruptedRecoveries {
             }
         } else if (!runner.mayResume(recovery)) {
             abandon(recovery, List.of(), now);
-        } else if (waited.compareTo(RESUME_WITHIN) < 0) {
+        } else if (waited.compareTo(RESUME_TIMEOUT) < 0) {
             resume.accept(recovery);
         } else {
             List<String> steps = new ArrayList<>();
-            steps.add("abandoned because no other node could resume it within " + RESUME_WITHIN.toSeconds() + " s: "
+            steps.add("abandoned because no other node could resume it within " + RESUME_TIMEOUT.toSeconds() + " s: "
                     + Abandonment.of(recovery, now).reason());
             Abandonment.serverStates(recovery, observations).forEach(state -> steps.add("left: " + state));
             abandon(recovery, steps, now);
@@ -193,14 +193,14 @@ public final class InterruptedRecoveries {
     }
 
     private void runOrSkipHooks(RecoveryRecord recovery, Instant now) {
-        if (now.isAfter(recovery.ended().orElse(now).plus(HOOKS_WITHIN))) {
+        if (now.isAfter(recovery.ended().orElse(now).plus(MAX_PENDING_HOOK_AGE))) {
             String message = "the post-recovery hooks may not have run: node " + recovery.node()
-                    + " stopped, and there was no other leader within " + HOOKS_WITHIN.toMinutes() + " minutes";
+                    + " stopped, and there was no other leader within " + MAX_PENDING_HOOK_AGE.toMinutes() + " minutes";
             LOG.warn("Recovery {}: {}", recovery.id(), message);
             close(recovery, List.of(message), new CompleteHooks(recovery.uid()), now);
             return;
         }
-        Duration delay = isNodeAlive.test(recovery.node()) ? HOOKS_AT_LATEST : HOOKS_NOT_BEFORE;
+        Duration delay = isNodeAlive.test(recovery.node()) ? HOOK_DELAY_IF_NODE_ALIVE : HOOK_DELAY_IF_NODE_DEAD;
         if (!now.isBefore(leaderSince.plus(delay)) && hooksStarted.add(recovery.uid())) {
             runner.runPendingHooks(recovery);
         }

@@ -45,27 +45,27 @@ final class RecoveryLifecycle {
     private final Function<RecoveryContext, Procedure> procedures;
     private final Tasks tasks;
     private final LeaderLease lease;
-    private final StepGuard nodeRuns;
+    private final StepGuard shutdownGuard;
     private final CompletableFuture<String> cancellation = new CompletableFuture<>();
     private final RecoveryContext context;
     private final Registration registration;
     private final HookContext hookContext;
     private boolean hasRunPreFailoverHooks;
 
-    /** @param nodeRuns a guard that blocks further steps once this node is shutting down */
+    /** @param shutdownGuard a guard that blocks further steps once this node is shutting down */
     RecoveryLifecycle(
             RecoveryRequest request,
             RecoveryServices services,
             Function<RecoveryContext, Procedure> procedures,
-            StepGuard nodeRuns) {
+            StepGuard shutdownGuard) {
         this.request = request;
         this.services = services;
         this.procedures = procedures;
         this.tasks = services.tasks();
         this.lease = LeaderLease.now(services.log());
-        this.nodeRuns = nodeRuns;
+        this.shutdownGuard = shutdownGuard;
         this.context = new RecoveryContext(
-                request, services, lease, nodeRuns.and(() -> Optional.ofNullable(cancellation.getNow(null))));
+                request, services, lease, shutdownGuard.and(() -> Optional.ofNullable(cancellation.getNow(null))));
         this.registration = new Registration(context);
         this.hookContext = HookContexts.before(request, context.policy(), services.node(), context.begun());
     }
@@ -112,7 +112,7 @@ final class RecoveryLifecycle {
         boolean isNewFailure = false;
         Optional<NotAttempted> refusal;
         try {
-            refusal = lease.and(nodeRuns).objection().map(reason -> notAttempted(reason, RefusalCode.NOT_LEADING));
+            refusal = lease.and(shutdownGuard).objection().map(reason -> notAttempted(reason, RefusalCode.NOT_LEADING));
             if (refusal.isEmpty() && !request.isTakeover()) {
                 request.kind()
                         .filter(registration::isAllowed)
@@ -153,7 +153,7 @@ final class RecoveryLifecycle {
             return refused.map(result -> new Procedure.Finished(result, Optional.empty()))
                     .orElseGet(procedure::run);
         } catch (RuntimeException e) {
-            if (nodeRuns.objection().isPresent()) {
+            if (shutdownGuard.objection().isPresent()) {
                 throw e;
             }
             LOG.error("Recovery {} failed unexpectedly", request.uid(), e);
@@ -208,7 +208,7 @@ final class RecoveryLifecycle {
      * interrupted recovery is left open, to be resumed.
      */
     private boolean isCancelled() {
-        return cancellation.isDone() && lease.and(nodeRuns).objection().isEmpty();
+        return cancellation.isDone() && lease.and(shutdownGuard).objection().isEmpty();
     }
 
     private List<HookPoint> postHooks(RecoveryRecord.Result result) {

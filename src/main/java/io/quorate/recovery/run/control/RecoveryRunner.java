@@ -124,7 +124,7 @@ public final class RecoveryRunner {
             RecoveryOutcome outcome = recovery.run();
             // The registration may have been committed although its reply was lost. The operator has been told that
             // nothing was attempted, so the recovery must not be resumed later.
-            if (outcome instanceof NotAttempted && isOperatorSwitch(request)) {
+            if (outcome instanceof NotAttempted && isOperatorCommand(request)) {
                 notResumable.add(request.uid());
             }
             return outcome;
@@ -193,11 +193,11 @@ public final class RecoveryRunner {
     private Stream<RecoveryRequest> requestsFor(InstanceKey failed) {
         return running.values().stream()
                 .map(RecoveryLifecycle::request)
-                .filter(request -> request.failure().key().equals(failed) && !isOperatorSwitch(request));
+                .filter(request -> request.failure().key().equals(failed) && !isOperatorCommand(request));
     }
 
     /** A planned takeover or a forced failover. */
-    private static boolean isOperatorSwitch(RecoveryRequest request) {
+    private static boolean isOperatorCommand(RecoveryRequest request) {
         return !request.failure().commandHint().isEmpty()
                 && request.predecessor().isEmpty();
     }
@@ -212,7 +212,7 @@ public final class RecoveryRunner {
      *
      * @return what still blocks the new recovery, which should end shortly; empty if nothing does
      */
-    public Optional<String> makeWay(InstanceKey failed, String clusterName, RecoveryKind kind) {
+    public Optional<String> cancelAndFindObstacle(InstanceKey failed, String clusterName, RecoveryKind kind) {
         Optional<String> lesser = cancelLesser(failed, clusterName, kind);
         return requestsFor(failed)
                         .anyMatch(other -> history().recovery(other.uid()).isEmpty())

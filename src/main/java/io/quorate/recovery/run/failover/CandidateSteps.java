@@ -34,7 +34,7 @@ final class CandidateSteps {
             return true;
         }
         ServerStepsReport failed = report.abortedAt().orElseThrow();
-        recordNotPromoted(failed.stateLeft());
+        recordNotPromoted(failed.describeState());
         Aborted.ifInterrupted(candidate.steps.interruption());
         if (mayBeWritable(failed)) {
             fenceHalfPromoted(failed.key());
@@ -59,7 +59,7 @@ final class CandidateSteps {
      */
     void fenceHalfPromoted(InstanceKey candidate) {
         state.lostCandidates.add(candidate);
-        state.progress.lose(candidate, "it is unreachable");
+        state.progress.addLostReplica(candidate, "it is unreachable");
         context.services()
                 .activity()
                 .fences()

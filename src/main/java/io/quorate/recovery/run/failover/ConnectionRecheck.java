@@ -130,7 +130,7 @@ final class ConnectionRecheck {
 
     private Optional<Boolean> call(Replica replica, Check check) {
         ServerGateway server = context.connections().to(replica.key());
-        try (SilenceLimit limit = SilenceLimit.on(List.of(server), context.tasks())) {
+        try (ReplyTimeout limit = ReplyTimeout.on(List.of(server), context.tasks())) {
             return Optional.of(check.on(server));
         } catch (ServerException e) {
             context.record("failed to check the connection error of " + replica.key() + ": " + e.getMessage());

@@ -111,7 +111,7 @@ final class FailedPrimary {
         Optional<Instance> now = context.probe(key, IDENTITY_PROBE_LIMIT);
         boolean hasSameIdentity =
                 before.flatMap(identity -> now.map(identity::isContinuedBy)).orElse(true);
-        if (hasSameIdentity && now.filter(this::lacksReplicatedTail).isEmpty()) {
+        if (hasSameIdentity && now.filter(this::hasLostTransactions).isEmpty()) {
             return Optional.of(evidence);
         }
         if (!isOtherServerReported.getAndSet(true)) {
@@ -125,7 +125,7 @@ final class FailedPrimary {
      * continue. False once the primary has assigned all those GTIDs to new transactions: the replicas may then have
      * resumed replicating from it, so the failover must stop, and the analysis reports the divergence.
      */
-    private boolean lacksReplicatedTail(Instance primary) {
+    private boolean hasLostTransactions(Instance primary) {
         Instant now = tasks.instant();
         return request.topology().replicasOf(key).stream()
                 .flatMap(replica -> LostTransactions.Received.of(replica.observation()).stream())

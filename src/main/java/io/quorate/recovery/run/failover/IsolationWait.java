@@ -17,7 +17,7 @@ final class IsolationWait {
      * The time that an isolated node needs to fence the primary: two pings of a second each, the fencing itself, and a
      * margin.
      */
-    private static final Duration TO_FENCE = Duration.ofSeconds(5);
+    private static final Duration FENCING_TIME = Duration.ofSeconds(5);
 
     private IsolationWait() {}
 
@@ -40,7 +40,7 @@ final class IsolationWait {
         // A node notices the loss of quorum within two election timeouts.
         return settings.duration(RaftKeys.RAFT_ELECTION_TIMEOUT_MILLIS)
                 .multipliedBy(2)
-                .plus(TO_FENCE);
+                .plus(FENCING_TIME);
     }
 
     private static String dataCenter(Topology topology, InstanceKey server) {

@@ -76,7 +76,7 @@ final class LivePrimary {
         } else {
             String warning = failure.failed() + " could not be set read-only and may still accept writes";
             for (ServerStepsReport failed : report.failures()) {
-                progress.error(warning + ": " + failed.stateLeft());
+                progress.error(warning + ": " + failed.describeState());
                 context.record(warning);
             }
         }

@@ -81,7 +81,7 @@ final class Measurements {
      * @param attempt every step that was run to promote it
      */
     static Measurement withoutCandidate(Measurement measurement, ServerStepsReport failed, PlanReport attempt) {
-        String reason = failed.stateLeft();
+        String reason = failed.describeState();
         boolean isReset = attempt.servers().stream()
                 .anyMatch(server -> server.key().equals(failed.key()) && server.hasDone(Step.ResetReplication.class));
         // A candidate that only hung in STOP REPLICA still has its transactions, so it is excluded from promotion but

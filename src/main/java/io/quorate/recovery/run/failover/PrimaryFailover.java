@@ -396,7 +396,7 @@ public final class PrimaryFailover implements Procedure {
                         + state.measurement.positions().keySet());
                 throw new Aborted(
                         Undo.NOTHING,
-                        report.failures().get(0).stateLeft() + "; " + candidate.key()
+                        report.failures().get(0).describeState() + "; " + candidate.key()
                                 + " stays read-only with replication reset, because the old primary may still accept"
                                 + " writes. Fence the old primary, then run set-writeable on " + candidate.key());
             }

@@ -36,7 +36,7 @@ final class ReplicaReader {
                 .sorted()
                 .map(context.connections()::to)
                 .toList();
-        try (SilenceLimit limit = SilenceLimit.on(asynchronous, context.tasks())) {
+        try (ReplyTimeout limit = ReplyTimeout.on(asynchronous, context.tasks())) {
             return Measurements.of(context.run(reads));
         }
     }

@@ -122,7 +122,7 @@ final class Repointing {
         plan.lossNotes().forEach(progress::error);
         RestartedReplicas.of(failure).warnings().forEach(progress::error);
         progress.setLoss(plan.loss());
-        plan.lost().forEach(progress::lose);
+        plan.lost().forEach(progress::addLostReplica);
     }
 
     /**
@@ -132,7 +132,7 @@ final class Repointing {
     private void deferSemiSync() {
         Optional<SemiSync> old = failure.topology()
                 .member(failure.failed())
-                .flatMap(PrimaryRole::intended)
+                .flatMap(PrimaryRole::withIntendedSemiSync)
                 .map(Instance::semiSync)
                 .filter(SemiSync::sourceEnabled);
         // In a resumed recovery, neither the plan nor the topology shows whether the promotion has enabled semi-sync,
@@ -194,15 +194,15 @@ final class Repointing {
         });
 
         for (ServerStepsReport failed : moved.report().failures()) {
-            progress.error(failed.stateLeft());
+            progress.error(failed.describeState());
             if (ReplicaMoves.isStuck(failed)) {
-                pending.put(failed.key(), failed.stateLeft());
+                pending.put(failed.key(), failed.describeState());
             } else if (!Progress.isRepointedAndStarted(failed)) {
-                progress.lose(failed.key(), failed.stateLeft());
+                progress.addLostReplica(failed.key(), failed.describeState());
                 if (failed.failure()
                         .filter(step -> step.outcome().isEffectUnknown())
                         .isPresent()) {
-                    pending.put(failed.key(), failed.stateLeft());
+                    pending.put(failed.key(), failed.describeState());
                 } else {
                     toDetach.add(failed.key());
                 }
@@ -221,7 +221,7 @@ final class Repointing {
                 .toList();
         context.probeAll(unaccounted, PROBE_LIMIT).forEach((key, server) -> {
             if (server.channels().isEmpty()) {
-                progress.lose(key, "the interrupted recovery reset its replication and did not promote it");
+                progress.addLostReplica(key, "the interrupted recovery reset its replication and did not promote it");
                 server.replicas().forEach(replica -> reportBelowLost(replica, key));
             }
         });
@@ -305,7 +305,7 @@ final class Repointing {
                 .filter(events -> !events.isEmpty())
                 .ifPresent(events -> context.run(EventHandover.switchPlan(successor, events, true))
                         .failures()
-                        .forEach(failed -> progress.error(failed.stateLeft())));
+                        .forEach(failed -> progress.error(failed.describeState())));
     }
 
     /** A promotion that may have lost acknowledged commits is reported as a failure. */

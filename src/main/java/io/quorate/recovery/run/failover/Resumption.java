@@ -117,7 +117,7 @@ final class Resumption {
                     .filter(replica ->
                             replica.channels().stream().anyMatch(channel -> channel.ioThread() == ThreadState.STOPPED))
                     .forEach(replica -> {
-                        state.progress.lose(replica.key(), "it was left stopped");
+                        state.progress.addLostReplica(replica.key(), "it was left stopped");
                         context.record("lost: " + replica.key() + ": the interrupted recovery left it stopped");
                     });
             throw new Aborted(

@@ -190,10 +190,10 @@ public final class Relocation implements Procedure {
      */
     private RelocationState afterRound(Round round, PlanReport report, RelocationState state) {
         for (ServerStepsReport failed : report.failures()) {
-            context.record("not moved: " + failed.stateLeft());
-            progress.error(failed.stateLeft());
+            context.record("not moved: " + failed.describeState());
+            progress.error(failed.describeState());
             if (ReplicaMoves.isStuck(failed) && !failed.isRolledBack()) {
-                pending.put(failed.key(), failed.stateLeft());
+                pending.put(failed.key(), failed.describeState());
             }
         }
         return state.moved(MoveHistory.moved(report), round.target())
@@ -229,7 +229,7 @@ public final class Relocation implements Procedure {
     private void recordUnmoved(RelocationState state) {
         planner.reasons(state, history.rounds()).forEach((key, planned) -> {
             String reason = planned.isEmpty() ? "every attempt failed" : planned;
-            progress.lose(key, reason);
+            progress.addLostReplica(key, reason);
             context.record("left where it is: " + key + ": " + reason);
             if (!state.unreachable().contains(key)) {
                 progress.error(key + " was not moved: " + reason);
@@ -237,7 +237,7 @@ public final class Relocation implements Procedure {
         });
         state.givenUp().stream()
                 .filter(key -> !pending.containsKey(key))
-                .forEach(key -> progress.lose(key, "its move was interrupted"));
+                .forEach(key -> progress.addLostReplica(key, "its move was interrupted"));
     }
 
     private Finished unsuccessful(String reason) {

@@ -248,7 +248,7 @@ final class PlannedTakeover implements Procedure {
                     .isWritable()
                     .orElseThrow(() -> new Aborted(
                             Aborted.Kind.TARGET_MAY_BE_WRITABLE,
-                            failed.get().stateLeft() + "; cannot determine whether " + plan.target()
+                            failed.get().describeState() + "; cannot determine whether " + plan.target()
                                     + " is writable, so " + plan.primary()
                                     + " stays read-only: check both, and run set-writeable on one of them"));
             if (isWritable) {
@@ -381,7 +381,7 @@ final class PlannedTakeover implements Procedure {
     }
 
     private static List<String> failures(PlanReport report) {
-        return report.failures().stream().map(ServerStepsReport::stateLeft).toList();
+        return report.failures().stream().map(ServerStepsReport::describeState).toList();
     }
 
     private static void abortIfInterrupted(Optional<String> reason) throws Aborted {
@@ -403,7 +403,7 @@ final class PlannedTakeover implements Procedure {
                     .anyMatch(step -> step.outcome().isEffectUnknown());
             throw new Aborted(
                     isPending ? Aborted.Kind.PRIMARY_STATEMENT_PENDING : Aborted.Kind.FAILED,
-                    failed.get().stateLeft());
+                    failed.get().describeState());
         }
     }
 

@@ -31,13 +31,13 @@ import java.util.function.Supplier;
 public final class ResumedTakeover implements Procedure {
 
     private static final Duration PROBE_INTERVAL = Duration.ofMillis(500);
-    private static final Duration PROBE_FOR = Duration.ofSeconds(10);
+    private static final Duration PROBE_RETRY_TIMEOUT = Duration.ofSeconds(10);
 
     /**
      * How long to wait after an interruption before checking the lease again. By then a lease that lapsed briefly has
      * been renewed, and a node that has lost its leadership knows that.
      */
-    private static final Duration LEASE_SETTLES_WITHIN = Duration.ofSeconds(3);
+    private static final Duration LEASE_RECHECK_DELAY = Duration.ofSeconds(3);
 
     private final RecoveryContext context;
     private final RecoveryRecord interrupted;
@@ -99,7 +99,7 @@ public final class ResumedTakeover implements Procedure {
         Finished outcome = first;
         while (outcome.interruption().isPresent()) {
             context.tasks().await(context.allCommitted());
-            context.tasks().sleep(LEASE_SETTLES_WITHIN);
+            context.tasks().sleep(LEASE_RECHECK_DELAY);
             Optional<RecoveryRecord> own = context.services()
                     .log()
                     .state()
@@ -175,7 +175,7 @@ public final class ResumedTakeover implements Procedure {
     }
 
     private InterruptedTakeover probeUntilTargetAnswers() {
-        Deadline deadline = context.tasks().deadline(PROBE_FOR);
+        Deadline deadline = context.tasks().deadline(PROBE_RETRY_TIMEOUT);
         Topology servers = InterruptedTakeover.serversToProbe(
                 interrupted, context.request().topology());
         while (true) {
@@ -238,7 +238,7 @@ public final class ResumedTakeover implements Procedure {
     private PlanReport runAndReport(Plan steps) {
         PlanReport report = context.run(steps);
         progress.addWithFinalSteps(report);
-        report.failures().stream().map(ServerStepsReport::stateLeft).forEach(progress::error);
+        report.failures().stream().map(ServerStepsReport::describeState).forEach(progress::error);
         return report;
     }
 }

@@ -74,7 +74,7 @@ final class TakeoverPreflight {
     }
 
     Topology probe(Topology known, List<InstanceKey> servers) {
-        return new TopologyProbe(connections, services.tasks(), PROBE_TIMEOUT).at(known, servers);
+        return new TopologyProbe(connections, services.tasks(), PROBE_TIMEOUT).refresh(known, servers);
     }
 
     /**

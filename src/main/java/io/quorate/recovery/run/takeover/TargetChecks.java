@@ -31,7 +31,7 @@ final class TargetChecks {
     private static final Duration PRIMARY_TIMEOUT = Duration.ofMillis(500);
 
     private static final Duration PROBE_INTERVAL = Duration.ofMillis(200);
-    private static final Duration PROBE_FOR = Duration.ofSeconds(10);
+    private static final Duration PROBE_RETRY_TIMEOUT = Duration.ofSeconds(10);
 
     private final RecoveryContext context;
     private final TakeoverPlan plan;
@@ -119,7 +119,7 @@ final class TargetChecks {
 
     /** Probes the target on new connections until it answers; empty if it stays unreachable. */
     Optional<Boolean> isWritable() {
-        Deadline deadline = context.tasks().deadline(PROBE_FOR);
+        Deadline deadline = context.tasks().deadline(PROBE_RETRY_TIMEOUT);
         while (!deadline.isOver()) {
             try (ServerGateway target = context.services().gateways().withTimeout(plan.target(), PROBE_TIMEOUT)) {
                 return Optional.of(!target.readStatus().isReadOnly());

@@ -34,7 +34,7 @@ final class WriteRestore {
     private static final Duration PENDING_STATEMENT_MARGIN = Duration.ofSeconds(2);
 
     private static final Duration RETRY_INTERVAL = Duration.ofMillis(200);
-    private static final Duration RETRY_FOR = Duration.ofSeconds(30);
+    private static final Duration RETRY_TIMEOUT = Duration.ofSeconds(30);
 
     private final RecoveryContext context;
     private final TakeoverPlan plan;
@@ -71,7 +71,7 @@ final class WriteRestore {
      * shows success or a lost lease, or else the last report.
      */
     static PlanReport retry(Tasks tasks, Supplier<PlanReport> attempt) {
-        Deadline deadline = tasks.deadline(RETRY_FOR);
+        Deadline deadline = tasks.deadline(RETRY_TIMEOUT);
         PlanReport report = attempt.get();
         while (!report.failures().isEmpty() && report.interruption().isEmpty() && !deadline.isOver()) {
             tasks.sleep(RETRY_INTERVAL);
@@ -103,7 +103,7 @@ final class WriteRestore {
     private String describe(String reason, PlanReport restored) {
         if (!restored.failures().isEmpty()) {
             return reason + "; and " + plan.primary() + " COULD NOT BE MADE WRITABLE AGAIN: "
-                    + restored.failures().get(0).stateLeft() + ": run set-writeable on it";
+                    + restored.failures().get(0).describeState() + ": run set-writeable on it";
         }
         String message = plan.pair().oldPrimary().isReadOnly()
                 ? describeReadOnly(plan.primary())
@@ -131,6 +131,6 @@ final class WriteRestore {
     }
 
     private void addErrors(PlanReport report) {
-        report.failures().forEach(steps -> progress.error(steps.stateLeft()));
+        report.failures().forEach(steps -> progress.error(steps.describeState()));
     }
 }

@@ -137,9 +137,11 @@ class GtidOperationsTest {
 
     @Test
     void refusesToLocatePurgedErrantTransactions() {
-        assertThat(new LocateErrant(key("db2")).errantGtids(context(ERRANT)).value())
+        assertThat(new LocateErrantGtids(key("db2"))
+                        .errantGtids(context(ERRANT))
+                        .value())
                 .contains(OracleGtidSet.parse(DB2 + ":1-3"));
-        assertThat(new LocateErrant(key("db2"))
+        assertThat(new LocateErrantGtids(key("db2"))
                         .errantGtids(context(ERRANT + " purged=db2:1-2"))
                         .refusal())
                 .hasValueSatisfying(refusal -> assertThat(refusal.code()).isEqualTo(RefusalCode.PURGED));

@@ -7,7 +7,7 @@ import io.quorate.analysis.AnalysisSettings;
 import io.quorate.analysis.Analyzer;
 import io.quorate.model.Topologies;
 import io.quorate.model.Topology;
-import io.quorate.model.WriteTrial;
+import io.quorate.model.WriteCheckResult;
 import io.quorate.recovery.plan.gate.Check;
 import io.quorate.recovery.plan.gate.Gate;
 import io.quorate.recovery.plan.gate.RecoveryGate;
@@ -21,11 +21,11 @@ class UnwritablePrimaryForecastTest {
 
     private static final Topology TOPOLOGY = Topologies.parse("db1 primary writable\n+ db2 read-only\n+ db3 read-only");
 
-    private static ReadinessForecast forecast(boolean isReplaced, WriteTrial.Result result) {
+    private static ReadinessForecast forecast(boolean isReplaced, WriteCheckResult.Result result) {
         AnalysisSettings settings = AnalysisSettings.DEFAULT.replacingUnableToWrite(isReplaced);
         AnalysisMemory memory = AnalysisMemory.startingAt(Instant.EPOCH).after(TOPOLOGY);
         for (int secondsAgo = 3; secondsAgo > 0; secondsAgo--) {
-            memory = memory.after(new WriteTrial(
+            memory = memory.after(new WriteCheckResult(
                     Topologies.key("db1"), Topologies.NOW.minusSeconds(secondsAgo), result, "waiting for commit"));
         }
         ReadinessEvaluator readinessEvaluator = new ReadinessEvaluator(
@@ -44,20 +44,21 @@ class UnwritablePrimaryForecastTest {
 
     @Test
     void replacesAnUnwritablePrimaryWhenEnabled() {
-        ReadinessForecast readinessForecast = forecast(true, WriteTrial.Result.UNABLE);
+        ReadinessForecast readinessForecast = forecast(true, WriteCheckResult.Result.UNABLE);
         assertThat(readinessForecast.obstacle()).isEmpty();
         assertThat(readinessForecast.successorForecast().successor()).contains(Topologies.key("db2"));
     }
 
     @Test
     void keepsAnUnwritablePrimaryWhenReplacementIsDisabled() {
-        assertThat(forecast(false, WriteTrial.Result.UNABLE).obstacle().map(Check::gate))
+        assertThat(forecast(false, WriteCheckResult.Result.UNABLE).obstacle().map(Check::gate))
                 .contains(Gate.KIND);
     }
 
     @Test
     void aWriteBlockedByALockIsNotEvidenceOfFailure() {
-        Check obstacle = forecast(true, WriteTrial.Result.FAILED).obstacle().orElseThrow();
+        Check obstacle =
+                forecast(true, WriteCheckResult.Result.FAILED).obstacle().orElseThrow();
         assertThat(obstacle.gate()).isEqualTo(Gate.EVIDENCE);
         assertThat(obstacle.remedy()).isEqualTo("to override: quorate-client force-master-failover db1:3306");
     }

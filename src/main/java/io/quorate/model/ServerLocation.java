@@ -1,0 +1,17 @@
+package io.quorate.model;
+
+/**
+ * A server's location, from host name patterns or configured queries. Values that are not configured are empty.
+ *
+ * @param region a group of data centers
+ * @param environment a name such as {@code prod}
+ */
+public record ServerLocation(String dataCenter, String region, String environment) {
+
+    public static final ServerLocation UNKNOWN = new ServerLocation("", "", "");
+
+    /** Compares the data center and the environment, but not the region. */
+    public boolean isSameAs(ServerLocation other) {
+        return dataCenter.equals(other.dataCenter) && environment.equals(other.environment);
+    }
+}

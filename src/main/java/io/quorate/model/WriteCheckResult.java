@@ -1,0 +1,45 @@
+package io.quorate.model;
+
+import java.time.Instant;
+
+/**
+ * The result of a small test write, which shows whether a reachable server can still commit.
+ *
+ * @param message why the write failed or was not attempted; empty on success
+ */
+public record WriteCheckResult(InstanceKey key, Instant began, Result result, String message) {
+
+    public enum Result {
+        WRITTEN,
+        /** The write did not commit in time, possibly because a session holds a lock. */
+        FAILED,
+        /**
+         * The server reports that it cannot write, or the write hangs and cannot be aborted. Unlike {@code FAILED},
+         * this cannot be explained by a session that holds a lock.
+         */
+        UNABLE,
+        /** There is no result: the server is read-only, unreachable or no longer tested. */
+        NOT_TRIED
+    }
+
+    /** Whether the write was attempted and did not commit. */
+    public boolean isFailure() {
+        return result == Result.FAILED || result == Result.UNABLE;
+    }
+
+    public static WriteCheckResult written(InstanceKey key, Instant began) {
+        return new WriteCheckResult(key, began, Result.WRITTEN, "");
+    }
+
+    public static WriteCheckResult failed(InstanceKey key, Instant began, String reason) {
+        return new WriteCheckResult(key, began, Result.FAILED, reason);
+    }
+
+    public static WriteCheckResult unable(InstanceKey key, Instant began, String reason) {
+        return new WriteCheckResult(key, began, Result.UNABLE, reason);
+    }
+
+    public static WriteCheckResult notTried(InstanceKey key, Instant began, String reason) {
+        return new WriteCheckResult(key, began, Result.NOT_TRIED, reason);
+    }
+}

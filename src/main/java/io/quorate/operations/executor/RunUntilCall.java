@@ -1,0 +1,86 @@
+package io.quorate.operations.executor;
+
+import io.quorate.concurrent.Deadline;
+import io.quorate.concurrent.Tasks;
+import io.quorate.model.BinlogCoordinates;
+import io.quorate.model.ReplicationChannel;
+import io.quorate.model.ThreadState;
+import io.quorate.mysql.ReplicationThreads;
+import io.quorate.mysql.ServerGateway;
+import io.quorate.mysql.sql.ServerException;
+import io.quorate.operations.plan.Step;
+import java.time.Duration;
+import java.util.Optional;
+import java.util.function.Supplier;
+
+/** Runs a stopped replica up to given coordinates in its source's binary log. */
+final class RunUntilCall {
+
+    private static final Duration STALL_TIMEOUT = Duration.ofSeconds(5);
+
+    private final ServerGateway connection;
+    private final Tasks tasks;
+    private final Supplier<Optional<String>> reasonToStop;
+
+    RunUntilCall(ServerGateway connection, Tasks tasks, Supplier<Optional<String>> reasonToStop) {
+        this.reasonToStop = reasonToStop;
+        this.connection = connection;
+        this.tasks = tasks;
+    }
+
+    /**
+     * Returns why the replica did not reach the coordinates; empty if it did.
+     *
+     * <p>When it returns a reason, both replication threads have been stopped. The exception is a SQL thread that has
+     * made no progress for {@code STUCK_AFTER} when {@code reasonToStop} ends the wait: then only the I/O thread is
+     * stopped.
+     */
+    Optional<String> run(Step.RunUntil step, BinlogCoordinates until) throws ServerException {
+        if (hasReached(executed(step), until)) {
+            return Optional.empty();
+        }
+        Deadline deadline = tasks.deadline(step.timeout());
+        connection.startUntil(step.channel(), until);
+        Optional<BinlogCoordinates> last = Optional.empty();
+        Deadline stall = tasks.deadline(STALL_TIMEOUT);
+        while (true) {
+            Optional<ReplicationChannel> channel = connection.readStatus().channel(step.channel());
+            if (!last.equals(channel.map(ReplicationChannel::executedCoordinates))) {
+                last = channel.map(ReplicationChannel::executedCoordinates);
+                stall = tasks.deadline(STALL_TIMEOUT);
+            }
+            if (hasReached(channel.map(ReplicationChannel::executedCoordinates), until)) {
+                return Optional.empty();
+            }
+            Optional<String> why = channel.isEmpty()
+                    ? Optional.of("it no longer has a source")
+                    : channel.flatMap(StepCalls::whyStopped)
+                            .or(() -> stopped(channel.get()))
+                            .or(reasonToStop);
+            if (why.isPresent() || deadline.isOver()) {
+                // STOP REPLICA would block on a stuck SQL thread and delay the failover, so only the I/O thread is
+                // stopped then.
+                boolean isStuck = reasonToStop.get().isPresent() && stall.isOver();
+                connection.stopReplication(step.channel(), isStuck ? ReplicationThreads.IO : ReplicationThreads.BOTH);
+                return Optional.of(why.orElse("it has reached "
+                        + channel.map(c -> c.executedCoordinates().toString()).orElse("nowhere") + " instead of "
+                        + until));
+            }
+            tasks.sleep(StepCalls.POLL_INTERVAL);
+        }
+    }
+
+    private static Optional<String> stopped(ReplicationChannel channel) {
+        return channel.sqlThread() == ThreadState.STOPPED
+                ? Optional.of("its SQL thread has stopped at " + channel.executedCoordinates())
+                : Optional.empty();
+    }
+
+    private Optional<BinlogCoordinates> executed(Step.RunUntil step) throws ServerException {
+        return connection.readStatus().channel(step.channel()).map(ReplicationChannel::executedCoordinates);
+    }
+
+    private static boolean hasReached(Optional<BinlogCoordinates> executed, BinlogCoordinates until) {
+        return executed.filter(at -> at.compareTo(until) >= 0).isPresent();
+    }
+}

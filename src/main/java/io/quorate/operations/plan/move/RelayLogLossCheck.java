@@ -1,0 +1,122 @@
+package io.quorate.operations.plan.move;
+
+import io.quorate.model.Instance;
+import io.quorate.model.InstanceKey;
+import io.quorate.model.Member;
+import io.quorate.model.ReplicationChannel;
+import io.quorate.model.ThreadState;
+import io.quorate.model.Topology;
+import io.quorate.model.gtid.GtidSet;
+import io.quorate.operations.plan.PlanningResult;
+import io.quorate.operations.plan.PlanningResult.Refusal;
+import io.quorate.operations.plan.RefusalCode;
+import io.quorate.operations.plan.Replica;
+import io.quorate.operations.plan.ServerAction;
+import io.quorate.operations.plan.Step;
+import io.quorate.operations.plan.Step.Threads;
+import java.util.List;
+import java.util.Optional;
+
+/** Refuses to delete a replica's relay logs while they hold the last copy of a failed primary's commits. */
+public final class RelayLogLossCheck {
+
+    private RelayLogLossCheck() {}
+
+    /**
+     * Checks a change of source. It is allowed if the relay logs are applied, or if a reachable server has the same
+     * transactions.
+     */
+    static Optional<Refusal> check(Topology topology, Replica replica, InstanceKey newSource) {
+        return check(topology, replica, newSource, "changing the source of ");
+    }
+
+    /** Returns the plan of an operation that keeps the replica's source, or a refusal if the plan would lose data. */
+    public static PlanningResult guard(Topology topology, Replica replica, List<Step> steps, PlanningResult plan) {
+        return deletingAction(replica, steps)
+                .<PlanningResult>flatMap(action -> check(topology, replica, replica.source(), action))
+                .orElse(plan);
+    }
+
+    /**
+     * Describes the first step that deletes the relay logs. While both threads are stopped, any {@code CHANGE
+     * REPLICATION SOURCE} deletes them, and so does starting a thread on MariaDB with GTIDs.
+     */
+    private static Optional<String> deletingAction(Replica replica, List<Step> steps) {
+        boolean isIoRunning = replica.channel().ioThread() != ThreadState.STOPPED;
+        boolean isSqlRunning = replica.channel().sqlThread() != ThreadState.STOPPED;
+        for (Step step : steps) {
+            boolean areBothStopped = !isIoRunning && !isSqlRunning;
+            if (step instanceof Step.StopReplication stop) {
+                isIoRunning &= stop.threads() == Threads.SQL;
+                isSqlRunning &= stop.threads() == Threads.IO;
+            } else if (step instanceof Step.StartReplication start) {
+                if (areBothStopped && replica.positioning() == ReplicationChannel.Positioning.MARIADB_GTID) {
+                    return Optional.of("starting replication with both threads stopped on ");
+                }
+                isIoRunning |= start.threads() != Threads.SQL;
+                isSqlRunning |= start.threads() != Threads.IO;
+            } else if (areBothStopped && changesSourceOptions(step)) {
+                return Optional.of("changing the replication settings with both threads stopped on ");
+            }
+        }
+        return Optional.empty();
+    }
+
+    private static boolean changesSourceOptions(Step step) {
+        return step instanceof Step.ChangeSource
+                || (step instanceof Step.Perform perform && perform.action() instanceof ServerAction.SetDelay);
+    }
+
+    private static Optional<Refusal> check(Topology topology, Replica replica, InstanceKey newSource, String action) {
+        Optional<GtidSet> executed = replica.instance().gtid().executed();
+        Optional<GtidSet> retrieved = replica.channel().retrievedGtids();
+        if (executed.isEmpty() || retrieved.isEmpty() || !hasNoReachableUpstream(topology, replica.key())) {
+            return Optional.empty();
+        }
+        GtidSet onlyCopy = retrieved.get().subtract(executed.get());
+        for (Member other : topology.members()) {
+            if (other.isLastCheckValid() && !other.key().equals(replica.key())) {
+                onlyCopy = other.instance()
+                        .flatMap(server -> server.key().equals(newSource)
+                                ? received(server)
+                                : server.gtid().executed())
+                        .map(onlyCopy::subtract)
+                        .orElse(onlyCopy);
+            }
+        }
+        return onlyCopy.isEmpty()
+                ? Optional.empty()
+                : Optional.of(new Refusal(
+                        RefusalCode.OWN_TRANSACTIONS,
+                        action + replica.key() + " would delete its relay logs, which hold"
+                                + " transactions that no reachable server has applied: " + onlyCopy.toLine(),
+                        remedy(replica)));
+    }
+
+    private static String remedy(Replica replica) {
+        String save = "save them with mysqlbinlog and run RESET REPLICA";
+        boolean canApply = replica.positioning() != ReplicationChannel.Positioning.MARIADB_GTID
+                || replica.runningThreads().isPresent();
+        return canApply ? "let its SQL thread apply them first, or " + save : save;
+    }
+
+    /**
+     * Whether the replica has a known source and all its ancestors are unreachable. Only then can a transaction be
+     * lost: a reachable ancestor has everything that the replica received, even if its last probe does not show that
+     * yet.
+     */
+    private static boolean hasNoReachableUpstream(Topology topology, InstanceKey replica) {
+        return topology.sourceOf(replica).flatMap(Member::instance).isPresent()
+                && topology.members().stream()
+                        .filter(member ->
+                                member.isLastCheckValid() && !member.key().equals(replica))
+                        .noneMatch(member -> topology.isAncestor(member.key(), replica));
+    }
+
+    private static Optional<GtidSet> received(Instance server) {
+        Optional<GtidSet> retrieved = server.channel().flatMap(ReplicationChannel::retrievedGtids);
+        return server.gtid()
+                .executed()
+                .map(executed -> retrieved.map(executed::union).orElse(executed));
+    }
+}

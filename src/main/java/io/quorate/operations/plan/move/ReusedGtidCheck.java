@@ -1,0 +1,31 @@
+package io.quorate.operations.plan.move;
+
+import io.quorate.model.Instance;
+import io.quorate.model.InstanceKey;
+import io.quorate.model.LostTransactions;
+import io.quorate.operations.plan.PlanContext;
+import io.quorate.operations.plan.PlanningResult.Refusal;
+import io.quorate.operations.plan.RefusalCode;
+import java.util.Optional;
+
+/**
+ * Refuses to rejoin a former primary that has reused GTIDs. A server that loses transactions in a restart gives their
+ * GTIDs to new transactions, so the same GTIDs identify different transactions on its successor.
+ */
+final class ReusedGtidCheck {
+
+    private ReusedGtidCheck() {}
+
+    static Optional<Refusal> check(InstanceKey server, Instance successor, PlanContext planContext) {
+        return planContext
+                .member(server)
+                .flatMap(member -> LostTransactions.reusedByReplaced(member, successor, planContext.failedAt()))
+                .map(reused -> new Refusal(
+                        RefusalCode.OWN_TRANSACTIONS,
+                        server + " lost transactions in a restart and gave their GTIDs to new ones, which "
+                                + successor.key() + " never had: " + reused.toLine(),
+                        "keep it read-only and save them from its binary log. Then rejoin it with --clone, which deletes"
+                                + " all its data, or restore it from a backup and remove its tag "
+                                + LostTransactions.REUSED_TAG));
+    }
+}

@@ -1,0 +1,319 @@
+package io.quorate.concurrent;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.quorate.TestSeed;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Objects;
+import java.util.Random;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.CyclicBarrier;
+import java.util.concurrent.RejectedExecutionException;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.atomic.AtomicReference;
+import java.util.concurrent.locks.LockSupport;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+import scala.concurrent.Await;
+import scala.concurrent.Future;
+import scala.concurrent.duration.Duration;
+import scala.jdk.javaapi.FutureConverters;
+
+class LowWakeupPoolTest {
+
+    private static final int TIMEOUT_SECONDS = 60;
+
+    private final List<Throwable> uncaught = new ArrayList<>();
+    private final LowWakeupPool pool = new LowWakeupPool(3, task -> {
+        Thread thread = new Thread(task);
+        thread.setUncaughtExceptionHandler((where, failure) -> uncaught.add(failure));
+        return thread;
+    });
+
+    @AfterEach
+    void end() throws InterruptedException {
+        pool.shutdown();
+        assertThat(pool.awaitTermination(TIMEOUT_SECONDS, TimeUnit.SECONDS)).isTrue();
+    }
+
+    private static void await(CountDownLatch latch) {
+        try {
+            assertThat(latch.await(TIMEOUT_SECONDS, TimeUnit.SECONDS)).isTrue();
+        } catch (InterruptedException e) {
+            throw new AssertionError(e);
+        }
+    }
+
+    private static void awaitBarrier(CyclicBarrier barrier) {
+        try {
+            barrier.await(TIMEOUT_SECONDS, TimeUnit.SECONDS);
+        } catch (Exception e) {
+            throw new AssertionError(e);
+        }
+    }
+
+    @Test
+    void aNestedTaskRunsOnTheSubmittingThread() {
+        Set<Thread> threads = ConcurrentHashMap.newKeySet();
+        CountDownLatch done = new CountDownLatch(1);
+        pool.execute(() -> chainTasks(1000, threads, done));
+        await(done);
+        assertThat(threads).hasSize(1);
+    }
+
+    @Test
+    void anInterruptDoesNotLeakToTheNextTask() {
+        AtomicBoolean isInterrupted = new AtomicBoolean();
+        CountDownLatch done = new CountDownLatch(1);
+        pool.execute(() -> {
+            pool.execute(() -> {
+                isInterrupted.set(Thread.currentThread().isInterrupted());
+                done.countDown();
+            });
+            Thread.currentThread().interrupt();
+        });
+        await(done);
+        assertThat(isInterrupted).isFalse();
+    }
+
+    private void chainTasks(int steps, Set<Thread> threads, CountDownLatch done) {
+        threads.add(Thread.currentThread());
+        if (steps == 0) {
+            done.countDown();
+        } else {
+            pool.execute(() -> chainTasks(steps - 1, threads, done));
+        }
+    }
+
+    @Test
+    void anExternalTaskDoesNotWaitForARunningTask() {
+        CountDownLatch second = new CountDownLatch(1);
+        CountDownLatch first = new CountDownLatch(1);
+        pool.execute(() -> {
+            await(second);
+            first.countDown();
+        });
+        pool.execute(second::countDown);
+        await(first);
+    }
+
+    @Test
+    void nestedTasksRunConcurrently() {
+        CyclicBarrier barrier = new CyclicBarrier(4);
+        pool.execute(() -> {
+            for (int i = 0; i < 3; i++) {
+                pool.execute(() -> awaitBarrier(barrier));
+            }
+        });
+        awaitBarrier(barrier);
+    }
+
+    @Test
+    void idleThreadsAreWokenForNewTasks() {
+        for (int round = 0; round < 2000; round++) {
+            CyclicBarrier barrier = new CyclicBarrier(3);
+            pool.execute(() -> awaitBarrier(barrier));
+            pool.execute(() -> awaitBarrier(barrier));
+            awaitBarrier(barrier);
+        }
+    }
+
+    /**
+     * Starting a thread requires the pool's monitor, so the test holds the monitor to control when that attempt ends.
+     */
+    @Test
+    void aTaskSubmittedDuringAFailedThreadStartRunsOnANewlyIdleThread() {
+        LowWakeupPool twoThreadPool = new LowWakeupPool(2, Thread::new);
+        startBothThreads(twoThreadPool);
+        // One task blocks through Scala's Await, which permits a third thread. The other task just keeps its thread
+        // busy.
+        CompletableFuture<String> answer = new CompletableFuture<>();
+        CountDownLatch working = new CountDownLatch(1);
+        CountDownLatch worked = new CountDownLatch(1);
+        AtomicReference<Thread> waiter = new AtomicReference<>();
+        twoThreadPool.execute(() -> {
+            waiter.set(Thread.currentThread());
+            twoThreadPool.execute(() -> {
+                working.countDown();
+                await(worked);
+            });
+            result(FutureConverters.asScala(answer));
+        });
+        await(working);
+        CountDownLatch first = new CountDownLatch(1);
+        CountDownLatch second = new CountDownLatch(1);
+        Thread submitter = new Thread(() -> twoThreadPool.execute(first::countDown));
+        synchronized (twoThreadPool) {
+            submitter.start();
+            await(submitter, Thread.State.BLOCKED);
+            answer.complete("there is no room for a third thread any more");
+            await(first);
+            await(Objects.requireNonNull(waiter.get()), Thread.State.WAITING);
+            twoThreadPool.execute(second::countDown);
+        }
+        await(second);
+        worked.countDown();
+        twoThreadPool.shutdown();
+    }
+
+    /**
+     * Returns when both threads are idle. The tasks spin until both have started, so that WAITING can only mean idle.
+     */
+    private static void startBothThreads(LowWakeupPool twoThreadPool) {
+        Set<Thread> threads = ConcurrentHashMap.newKeySet();
+        CountDownLatch both = new CountDownLatch(2);
+        AtomicBoolean over = new AtomicBoolean();
+        for (int i = 0; i < 2; i++) {
+            twoThreadPool.execute(() -> {
+                threads.add(Thread.currentThread());
+                both.countDown();
+                while (!over.get()) {
+                    Thread.onSpinWait();
+                }
+            });
+        }
+        await(both);
+        over.set(true);
+        threads.forEach(thread -> await(thread, Thread.State.WAITING));
+    }
+
+    private static void await(Thread thread, Thread.State state) {
+        long end = System.nanoTime() + TimeUnit.SECONDS.toNanos(TIMEOUT_SECONDS);
+        while (thread.getState() != state) {
+            assertThat(System.nanoTime())
+                    .as("%s is %s", thread, thread.getState())
+                    .isLessThan(end);
+            LockSupport.parkNanos(100_000);
+        }
+    }
+
+    @Test
+    void aFailedThreadStartDoesNotBlockLaterTasks() {
+        AtomicBoolean isFull = new AtomicBoolean();
+        LowWakeupPool failingPool = new LowWakeupPool(2, task -> {
+            if (isFull.get()) {
+                throw new OutOfMemoryError("told to fail");
+            }
+            return new Thread(task);
+        });
+        CountDownLatch held = new CountDownLatch(1);
+        CountDownLatch begun = new CountDownLatch(1);
+        failingPool.execute(() -> {
+            begun.countDown();
+            await(held);
+        });
+        await(begun);
+        isFull.set(true);
+        assertThatThrownBy(() -> failingPool.execute(() -> {})).isInstanceOf(OutOfMemoryError.class);
+        isFull.set(false);
+        CountDownLatch later = new CountDownLatch(1);
+        failingPool.execute(later::countDown);
+        await(later);
+        held.countDown();
+        failingPool.shutdown();
+    }
+
+    @Test
+    void everyExternalAndNestedTaskRunsExactlyOnce() {
+        long seed = TestSeed.get();
+        Random random = new Random(seed);
+        int outside = 20_000;
+        AtomicInteger ran = new AtomicInteger();
+        int[] children = random.ints(outside, 0, 4).toArray();
+        int expected = outside;
+        for (int more : children) {
+            expected += more;
+        }
+        CountDownLatch done = new CountDownLatch(expected);
+        for (int more : children) {
+            pool.execute(() -> {
+                for (int i = 0; i < more; i++) {
+                    pool.execute(() -> count(ran, done));
+                }
+                count(ran, done);
+            });
+        }
+        await(done);
+        assertThat(ran).as("seed %d", seed).hasValue(expected);
+    }
+
+    private static void count(AtomicInteger ran, CountDownLatch done) {
+        ran.incrementAndGet();
+        done.countDown();
+    }
+
+    @Test
+    void moreTasksThanThreadsCanBlockOnTheirSubtasks() {
+        int waiting = 10;
+        CountDownLatch done = new CountDownLatch(waiting);
+        for (int i = 0; i < waiting; i++) {
+            pool.execute(() -> {
+                CompletableFuture<String> answer = new CompletableFuture<>();
+                pool.execute(() -> answer.complete("added"));
+                String value = result(FutureConverters.asScala(answer));
+                assertThat(value).isEqualTo("added");
+                done.countDown();
+            });
+        }
+        await(done);
+        assertThat(uncaught).isEmpty();
+    }
+
+    private static <T> T result(Future<T> future) {
+        try {
+            return Await.result(future, Duration.create(TIMEOUT_SECONDS, TimeUnit.SECONDS));
+        } catch (Exception e) {
+            throw new AssertionError(e);
+        }
+    }
+
+    @Test
+    void aFailedTaskIsReportedAndItsThreadSurvives() {
+        Set<Thread> threads = ConcurrentHashMap.newKeySet();
+        CountDownLatch after = new CountDownLatch(1);
+        pool.execute(() -> {
+            threads.add(Thread.currentThread());
+            pool.execute(() -> {
+                threads.add(Thread.currentThread());
+                after.countDown();
+            });
+            throw new IllegalStateException("told to fail");
+        });
+        await(after);
+        assertThat(threads).hasSize(1);
+        assertThat(uncaught).singleElement().isInstanceOf(IllegalStateException.class);
+    }
+
+    @Test
+    void shutdownRunsQueuedTasksAndRejectsNewTasks() throws InterruptedException {
+        CountDownLatch added = new CountDownLatch(1);
+        CountDownLatch held = new CountDownLatch(1);
+        AtomicInteger ran = new AtomicInteger();
+        pool.execute(() -> {
+            for (int i = 0; i < 10; i++) {
+                pool.execute(ran::incrementAndGet);
+            }
+            added.countDown();
+            await(held);
+        });
+        await(added);
+        pool.shutdown();
+        held.countDown();
+        assertThat(pool.awaitTermination(TIMEOUT_SECONDS, TimeUnit.SECONDS)).isTrue();
+        assertThat(ran).hasValue(10);
+        assertThatThrownBy(() -> pool.execute(ran::incrementAndGet)).isInstanceOf(RejectedExecutionException.class);
+    }
+
+    @Test
+    void anUnusedPoolTerminatesAtOnce() {
+        pool.shutdown();
+        assertThat(pool.isTerminated()).isTrue();
+    }
+}

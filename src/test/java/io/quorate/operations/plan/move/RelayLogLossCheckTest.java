@@ -1,0 +1,96 @@
+package io.quorate.operations.plan.move;
+
+import static io.quorate.operations.plan.move.PlanFixtures.key;
+import static io.quorate.operations.plan.move.PlanFixtures.plan;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.quorate.model.InstanceKey;
+import io.quorate.operations.plan.Operation;
+import io.quorate.operations.plan.RefusalCode;
+import io.quorate.operations.plan.Step.SetSemiSync.Side;
+import io.quorate.operations.plan.gtid.DisableGtid;
+import io.quorate.operations.plan.server.DelayReplication;
+import io.quorate.operations.plan.server.SkipQuery;
+import io.quorate.operations.plan.server.StartReplica;
+import io.quorate.operations.plan.server.StopReplicaNicely;
+import io.quorate.operations.plan.server.SwitchSemiSync;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.Arguments;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.MethodSource;
+
+class RelayLogLossCheckTest {
+
+    private static final String MYSQL = """
+            db1 primary gtid=1-920 %s
+            + db2 gtid=1-900 retrieved=1-920 %s
+            """;
+    private static final String MARIADB = """
+            * mariadb
+            db1 primary gtid=0-1-920 %s
+            + db2 gtid=0-1-900 retrieved=0-1-920 %s
+            """;
+    private static final List<Operation> CHANGES_OF_SOURCE = List.of(
+            new Relocate(key("db2"), key("db3")), new Repoint(key("db2"), Optional.empty()), new Detach(key("db2")));
+
+    @ParameterizedTest
+    @CsvSource({
+        "unreachable, 1-900, 1-900, true",
+        "unreachable, 1-900, 1-919, true",
+        "unreachable, 1-900, 1-920, false",
+        "unreachable, 1-920, 1-900, false",
+        "'', 1-900, 1-900, false"
+    })
+    void onlyTheLastCopyOfATransactionPreventsAChangeOfSource(
+            String primary, String applied, String onSibling, boolean isRefused) {
+        String drawing = """
+                db1 primary gtid=1-910 %s
+                + db2 gtid=%s retrieved=1-920
+                + db3 gtid=%s
+                """.formatted(primary, applied, onSibling);
+        for (Operation operation : CHANGES_OF_SOURCE) {
+            assertThat(refusalOf(operation, drawing))
+                    .as(operation.name())
+                    .isEqualTo(isRefused ? Optional.of(RefusalCode.OWN_TRANSACTIONS) : Optional.empty());
+        }
+    }
+
+    static List<Arguments> operationsOnOneReplica() {
+        InstanceKey replica = key("db2");
+        Operation removeDelay = new DelayReplication(replica, Duration.ZERO);
+        Operation stopNicely = new StopReplicaNicely(replica, Duration.ofMinutes(1));
+        Operation disableSemiSync = new SwitchSemiSync(replica, Side.REPLICA, false);
+        return List.of(
+                Arguments.of(removeDelay, MARIADB, "delay=1h", true),
+                Arguments.of(removeDelay, MYSQL, "delay=1h io-stopped", true),
+                Arguments.of(removeDelay, MYSQL, "delay=1h", false),
+                Arguments.of(new SkipQuery(replica), MARIADB, "sql-error", true),
+                Arguments.of(new SkipQuery(replica), MYSQL, "sql-error", false),
+                Arguments.of(stopNicely, MARIADB, "sql-stopped", true),
+                Arguments.of(stopNicely, MARIADB, "", false),
+                Arguments.of(stopNicely, MYSQL, "sql-stopped", false),
+                Arguments.of(disableSemiSync, MARIADB, "semi-sync-replica sql-stopped", true),
+                Arguments.of(disableSemiSync, MARIADB, "semi-sync-replica", false),
+                Arguments.of(new DisableGtid(replica), MYSQL, "", true),
+                Arguments.of(new StartReplica(replica, true), MARIADB, "", true),
+                Arguments.of(new StartReplica(replica, false), MARIADB, "stopped", true),
+                Arguments.of(new StartReplica(replica, false), MARIADB, "sql-stopped", false),
+                Arguments.of(new StartReplica(replica, true), MYSQL, "", false));
+    }
+
+    @ParameterizedTest
+    @MethodSource("operationsOnOneReplica")
+    void anOperationThatDeletesTheRelayLogsIsRefusedOnlyIfTheyHoldTheLastCopy(
+            Operation operation, String cluster, String replicaState, boolean deletesRelayLogs) {
+        assertThat(refusalOf(operation, cluster.formatted("unreachable", replicaState)))
+                .isEqualTo(deletesRelayLogs ? Optional.of(RefusalCode.OWN_TRANSACTIONS) : Optional.empty());
+        assertThat(refusalOf(operation, cluster.formatted("", replicaState))).isEmpty();
+    }
+
+    private static Optional<RefusalCode> refusalOf(Operation operation, String drawing) {
+        return plan(operation, drawing).fold(ready -> Optional.empty(), refusal -> Optional.of(refusal.code()));
+    }
+}

@@ -1,0 +1,402 @@
+package io.quorate.operations.run;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.quorate.concurrent.ThreadTasks;
+import io.quorate.model.Downtime;
+import io.quorate.model.FailureSummary;
+import io.quorate.model.InstanceKey;
+import io.quorate.model.ProbeFailure;
+import io.quorate.model.RecoveryKind;
+import io.quorate.model.Topologies;
+import io.quorate.model.Topology;
+import io.quorate.model.gtid.GtidSet;
+import io.quorate.operations.plan.Operation;
+import io.quorate.operations.plan.OperationPolicy;
+import io.quorate.operations.plan.Preview;
+import io.quorate.operations.plan.RefusalCode;
+import io.quorate.operations.plan.move.Detach;
+import io.quorate.operations.plan.move.MoveReplicasByGtid;
+import io.quorate.operations.plan.move.Reattach;
+import io.quorate.operations.plan.move.Rejoin;
+import io.quorate.operations.plan.move.Relocate;
+import io.quorate.operations.plan.server.StopReplica;
+import io.quorate.operations.plan.server.SwitchReadOnly;
+import io.quorate.readmodel.FakeLog;
+import io.quorate.readmodel.PastRecoveries;
+import io.quorate.statemachine.MetadataChange;
+import io.quorate.statemachine.OperationChange;
+import io.quorate.statemachine.RecoveryChange;
+import java.time.Duration;
+import java.time.Instant;
+import java.time.InstantSource;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+
+class OperationRunTest {
+
+    private static final Instant NOW = Topologies.NOW;
+
+    private final Topology topology = Topologies.parse("""
+            db1 primary gtid=1-900
+            + db2 gtid=1-900
+            + db3 gtid=1-900
+            + db4 gtid=1-900
+            """);
+    private final FakeServers servers = FakeServers.of(topology);
+    private final FakeLog log = new FakeLog();
+    private final ExecutorService threads = Executors.newCachedThreadPool();
+    private final List<InstanceKey> refreshed = new ArrayList<>();
+
+    private final Operation relocation = new Relocate(key("db2"), key("db3"));
+
+    private final OperationServices services = new OperationServices(
+            "node1",
+            log,
+            servers,
+            key -> topology.member(key).map(m -> topology),
+            key -> {
+                refreshed.add(key);
+                return CompletableFuture.completedFuture(null);
+            },
+            () -> OperationPolicy.DEFAULTS,
+            new ThreadTasks(threads, InstantSource.fixed(NOW)));
+
+    private final Operations operations = new Operations(services);
+
+    @AfterEach
+    void stop() {
+        threads.shutdownNow();
+    }
+
+    private static InstanceKey key(String name) {
+        return Topologies.key(name);
+    }
+
+    private OperationReport run(OperationRequest request) {
+        return operations.run(request).toCompletableFuture().join();
+    }
+
+    private OperationReport run(Operation operation) {
+        return run(OperationRequest.of(operation, "ann"));
+    }
+
+    private OperationReport.Ended ended(Operation operation) {
+        return (OperationReport.Ended) run(operation);
+    }
+
+    private String refusal(OperationRequest request) {
+        return ((OperationReport.Refused) run(request)).refusal().message();
+    }
+
+    private Set<InstanceKey> locked() {
+        return log.state().notes().maintenances().keySet();
+    }
+
+    @Test
+    void locksDuringThePlanAndProbesAfterwards() {
+        List<Set<InstanceKey>> seen = new ArrayList<>();
+        servers.server("db2").before("changeSource", () -> seen.add(Set.copyOf(locked())));
+        OperationReport.Ended report = ended(relocation);
+        assertThat(report.isDone()).isTrue();
+        assertThat(report.moved()).containsExactly(key("db2"));
+        assertThat(servers.server("db2").source()).contains(key("db3"));
+        assertThat(seen).containsExactly(Set.of(key("db2")));
+        assertThat(locked()).isEmpty();
+        assertThat(refreshed).containsExactly(key("db2"));
+    }
+
+    @Test
+    void aRejoinEndsTheDowntimeOfTheRecovery() {
+        log.propose(new MetadataChange.BeginDowntime(
+                new Downtime(key("db2"), "quorate", Downtime.LOST_IN_RECOVERY, NOW, NOW.plusSeconds(60))));
+        servers.server("db2").threads(true, true, false);
+        assertThat(ended(new Rejoin(key("db2"), key("db1"))).errors()).isEmpty();
+        assertThat(log.state().notes().downtimes()).isEmpty();
+    }
+
+    private List<String> preview(Operation operation) {
+        Preview shown = ((OperationReport.Previewed)
+                        run(new OperationRequest(operation, "ann", true, Optional.empty())))
+                .preview();
+        return shown.lines().stream()
+                .flatMap(line -> line.statements().stream())
+                .toList();
+    }
+
+    /** An operator may have enabled {@code offline_mode} for another reason. */
+    @Test
+    void aRejoinDisablesOfflineModeOnlyIfARecoveryEnabledIt() {
+        FakeServer returned = servers.server("db2");
+        returned.threads(true, true, false);
+        Operation rejoin = new Rejoin(key("db2"), key("db1"));
+        PastRecoveries past = new PastRecoveries(log);
+        String uid = past.recovered("db2", "db1");
+        assertThat(preview(rejoin)).noneMatch(line -> line.contains("offline_mode"));
+
+        log.propose(new RecoveryChange.RecordSteps(
+                uid,
+                List.of(new RecoveryChange.RecordSteps.Step(
+                        NOW, "db2:3306: turn away all clients but administrators: 3 ms"))));
+        assertThat(preview(rejoin)).last().asString().contains("SET GLOBAL offline_mode = 0");
+        assertThat(ended(rejoin).errors()).isEmpty();
+        assertThat(returned.calls())
+                .containsSubsequence("setReadOnly true", "changeSource db1:3306", "start BOTH", "turnAway false");
+
+        returned.threads(true, true, false);
+        past.recovered("db2", "db1");
+        assertThat(preview(rejoin)).noneMatch(line -> line.contains("offline_mode"));
+    }
+
+    @Test
+    void isRefusedIfOneServerIsLocked() {
+        log.propose(new MetadataChange.BeginMaintenance(
+                key("db4"), "bob", "disk check", NOW, Optional.of(NOW.plusSeconds(60))));
+        OperationRequest all = OperationRequest.of(new MoveReplicasByGtid(key("db1"), key("db3"), ""), "ann");
+        assertThat(refusal(all)).startsWith("db4:3306 is already in maintenance by bob: disk check");
+        assertThat(locked()).containsExactly(key("db4"));
+        assertThat(servers.server("db2").calls()).isEmpty();
+    }
+
+    @Test
+    void aLockThatHasLapsedIsNoObstacle() {
+        log.propose(new MetadataChange.BeginMaintenance(
+                key("db2"), "bob", "disk check", NOW.minusSeconds(60), Optional.of(NOW.minusSeconds(1))));
+        assertThat(ended(relocation).isDone()).isTrue();
+    }
+
+    @Test
+    void aLockEndedByHandStopsItBeforeTheNextStatement() {
+        servers.server("db2")
+                .before(
+                        "stop",
+                        () -> log.state().notes().maintenances().values().stream()
+                                .map(lock -> new MetadataChange.EndMaintenance(lock.id()))
+                                .toList()
+                                .forEach(log::propose));
+        OperationReport.Ended report = ended(relocation);
+        assertThat(report.isDone()).isFalse();
+        assertThat(report.errors())
+                .singleElement()
+                .asString()
+                .contains("the lock on db2:3306 was released")
+                .contains("done before: stop replication")
+                .contains("not done: start replication");
+        assertThat(servers.server("db2").source()).contains(key("db1"));
+    }
+
+    @Test
+    void aServerThatFailsHalfWayRunsAgainWhereItWas() {
+        servers.server("db2").failOn("changeSource", ProbeFailure.Kind.SERVER_ERROR);
+        OperationReport.Ended report = ended(relocation);
+        assertThat(report.isDone()).isFalse();
+        assertThat(report.moved()).isEmpty();
+        assertThat(report.errors())
+                .singleElement()
+                .asString()
+                .contains("replicate from db3:3306, by GTID: failed after")
+                .contains("then: stop replication, start replication");
+        assertThat(servers.server("db2").isReplicating()).isTrue();
+        assertThat(servers.server("db2").source()).contains(key("db1"));
+    }
+
+    @Test
+    void aReplicaThatTheFirstTransactionOfItsNewSourceStopsGoesBack() {
+        servers.server("db3").commit(GtidSet.parse("33333333-3333-3333-3333-333333333333:1"));
+        servers.server("db2").diverge();
+        servers.server("db2").receiveAfter(6);
+        OperationReport.Ended report = ended(relocation);
+        assertThat(report.moved()).isEmpty();
+        assertThat(report.errors())
+                .singleElement()
+                .asString()
+                .contains("its SQL thread stopped with error 1062: Duplicate entry")
+                .contains("replicate from db1:3306");
+        assertThat(servers.server("db2").source()).contains(key("db1"));
+        assertThat(servers.server("db2").isReplicating()).isTrue();
+    }
+
+    @Test
+    void oneFailedReplicaDoesNotStopTheOthers() {
+        servers.server("db4").failOn("changeSource", ProbeFailure.Kind.SERVER_ERROR);
+        OperationReport.Ended report = ended(new MoveReplicasByGtid(key("db1"), key("db3"), ""));
+        assertThat(report.moved()).containsExactly(key("db2"));
+        assertThat(report.failed()).containsOnlyKeys(key("db4"));
+    }
+
+    @Test
+    void aPreviewedPlanRunsOnlyOnAnUnchangedTopology() {
+        Preview shown = ((OperationReport.Previewed)
+                        run(new OperationRequest(relocation, "ann", true, Optional.empty())))
+                .preview();
+        assertThat(servers.server("db2").calls()).allMatch(call -> call.equals("probe"));
+        assertThat(locked()).isEmpty();
+        assertThat(shown.tree()).isEqualTo("""
+                db1:3306
+                + db3:3306
+                  + db2:3306   (moved)
+                + db4:3306
+                """);
+        assertThat(shown.lines().get(1).statements())
+                .containsExactly("CHANGE REPLICATION SOURCE TO SOURCE_HOST = 'db3', SOURCE_PORT = 3306,"
+                        + " SOURCE_AUTO_POSITION = 1 FOR CHANNEL ''");
+
+        servers.server("db2").threads(true, true, false);
+        OperationRequest apply = new OperationRequest(relocation, "ann", false, Optional.of(shown.planId()));
+        assertThat(refusal(apply))
+                .startsWith("the topology has changed since plan " + shown.planId() + " was shown: it was: ")
+                .contains("threads STOPPED and STOPPED");
+        servers.server("db2").threads(true, true, true);
+        assertThat(((OperationReport.Ended) run(apply)).isDone()).isTrue();
+    }
+
+    @Test
+    void aPlanIsForTheOperationThatItWasShownFor() {
+        Preview shown = ((OperationReport.Previewed)
+                        run(new OperationRequest(relocation, "ann", true, Optional.empty())))
+                .preview();
+        Operation other = new Relocate(key("db2"), key("db4"));
+        assertThat(refusal(new OperationRequest(other, "ann", false, Optional.of(shown.planId()))))
+                .startsWith(
+                        "plan " + shown.planId() + " is for a different operation: relocate db2:3306 below db3:3306");
+    }
+
+    @Test
+    void aDryRunReportsAConflictingLock() {
+        log.propose(new MetadataChange.BeginMaintenance(
+                key("db2"), "bob", "disk check", NOW, Optional.of(NOW.plusSeconds(60))));
+        Preview shown = ((OperationReport.Previewed)
+                        run(new OperationRequest(relocation, "ann", true, Optional.empty())))
+                .preview();
+        assertThat(shown.risks())
+                .containsExactly("db2:3306 is in maintenance, by bob: disk check; the operation is refused until"
+                        + " that has finished");
+    }
+
+    @Test
+    void waitsForRecoveries() {
+        FailureSummary failure = new FailureSummary(
+                key("db1"), "DeadMaster", "", List.of(), "db1:3306", "", "", true, false, List.of(), "");
+        log.propose(new RecoveryChange.RegisterRecovery(
+                "u1", RecoveryKind.PRIMARY, failure, "node1", 1, 1, false, NOW, Duration.ofHours(1)));
+        assertThat(refusal(OperationRequest.of(relocation, "ann"))).startsWith("a recovery of db1:3306 is running");
+    }
+
+    @Test
+    void theAliasOfADetachedServerGoesAlongWhenItIsReattached() {
+        assertThat(ended(new Detach(key("db2"))).isDone()).isTrue();
+        log.propose(new MetadataChange.SetAliasOverride("db2:3306", "shop"));
+        assertThat(ended(new Reattach(key("db2"))).isDone()).isTrue();
+        assertThat(log.state().notes().aliasOverrides()).isEqualTo(Map.of("db1:3306", "shop"));
+        assertThat(ended(new Detach(key("db2"))).isDone()).isTrue();
+        log.propose(new MetadataChange.SetAliasOverride("db2:3306", "other"));
+        assertThat(ended(new Reattach(key("db2"))).isDone()).isTrue();
+        assertThat(log.state().notes().aliasOverrides().get("db1:3306")).isEqualTo("shop");
+    }
+
+    // ---- the same request again
+
+    private OperationRequest underId(Operation operation) {
+        return OperationRequest.of(operation, "ann").underId("r1");
+    }
+
+    private long moves(String server) {
+        return servers.server(server).calls().stream()
+                .filter(call -> call.startsWith("changeSource"))
+                .count();
+    }
+
+    @Test
+    void aRepeatedRequestRunsOnce() {
+        OperationReport.Concluded first = (OperationReport.Concluded) run(underId(relocation));
+        OperationReport.Concluded second = (OperationReport.Concluded) run(underId(relocation));
+        assertThat(second).isInstanceOf(OperationReport.Recalled.class);
+        assertThat(second.isDone()).isTrue();
+        assertThat(second.moved()).isEqualTo(first.moved()).containsExactly(key("db2"));
+        assertThat(moves("db2")).isEqualTo(1);
+        assertThat(run(relocation)).isInstanceOf(OperationReport.Ended.class);
+    }
+
+    @Test
+    void aFailureIsRecalledAsItWas() {
+        servers.server("db2").failOn("changeSource", ProbeFailure.Kind.TIMEOUT);
+        OperationReport.Concluded first = (OperationReport.Concluded) run(underId(relocation));
+        OperationReport.Concluded second = (OperationReport.Concluded) run(underId(relocation));
+        assertThat(first.isDone()).isFalse();
+        assertThat(second.errors()).isEqualTo(first.errors()).isNotEmpty();
+        assertThat(second.moved()).isEmpty();
+    }
+
+    @Test
+    void anIdIsGoodForOneOperationOnly() {
+        run(underId(relocation));
+        assertThat(refusal(underId(new Relocate(key("db4"), key("db3")))))
+                .startsWith("request id r1 was already used to relocate db2:3306");
+        assertThat(moves("db4")).isZero();
+    }
+
+    @Test
+    void aRefusedRequestMayBeRepeatedUnderItsId() {
+        log.propose(new MetadataChange.BeginMaintenance(
+                key("db2"), "bob", "disk check", NOW, Optional.of(NOW.plusSeconds(60))));
+        assertThat(refusal(underId(relocation))).contains("disk check");
+        log.propose(new MetadataChange.EndMaintenance(1));
+        assertThat(((OperationReport.Concluded) run(underId(relocation))).isDone())
+                .isTrue();
+    }
+
+    @Test
+    void aRequestThatAnotherNodeLeftUnfinishedIsNotRunAgain() {
+        log.propose(new OperationChange.BeginOperation(
+                "r1",
+                relocation.describe(),
+                RequestDeduplicator.toRequest("r1", underId(relocation)).digest(),
+                "node0",
+                NOW));
+        OperationReport.Refused refused = (OperationReport.Refused) run(underId(relocation));
+        assertThat(refused.refusal().code()).isEqualTo(RefusalCode.OUTCOME_UNKNOWN);
+        assertThat(refused.refusal().message())
+                .startsWith("node0 started the operation under request id r1 at ")
+                .contains("retry with a new id");
+        assertThat(servers.server("db2").calls()).isEmpty();
+        assertThat(locked()).isEmpty();
+    }
+
+    @Test
+    void aDryRunIsNotRemembered() {
+        run(new OperationRequest(relocation, "ann", true, Optional.empty(), Optional.of("r1")));
+        assertThat(((OperationReport.Concluded) run(underId(relocation))).isDone())
+                .isTrue();
+    }
+
+    @Test
+    void serverOperationsRunOneAtATimeInMaintenanceAndKeepIt() {
+        log.propose(new MetadataChange.BeginMaintenance(
+                key("db2"), "bob", "disk check", NOW, Optional.of(NOW.plusSeconds(600))));
+        List<OperationReport> concurrent = new ArrayList<>();
+        servers.server("db2").before("stop", () -> concurrent.add(run(new SwitchReadOnly(key("db2"), true))));
+
+        assertThat(ended(new StopReplica(key("db2"))).isDone()).isTrue();
+        assertThat(concurrent).isNotEmpty().hasOnlyElementsOfType(OperationReport.Refused.class);
+        assertThat(ended(new SwitchReadOnly(key("db2"), true)).isDone()).isTrue();
+        assertThat(run(relocation)).isInstanceOf(OperationReport.Refused.class);
+        assertThat(locked()).containsExactly(key("db2"));
+    }
+
+    @Test
+    void theLockOfAnotherOperationIsNotBorrowed() {
+        List<OperationReport> concurrent = new ArrayList<>();
+        servers.server("db2").before("changeSource", () -> concurrent.add(run(new StopReplica(key("db2")))));
+
+        assertThat(ended(relocation).isDone()).isTrue();
+        assertThat(concurrent).singleElement().isInstanceOf(OperationReport.Refused.class);
+    }
+}

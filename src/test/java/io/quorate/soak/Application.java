@@ -1,0 +1,219 @@
+package io.quorate.soak;
+
+import io.quorate.sandbox.SandboxServer;
+import java.sql.Connection;
+import java.sql.DriverManager;
+import java.sql.SQLException;
+import java.sql.Statement;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.concurrent.locks.LockSupport;
+
+/**
+ * A simulated application with one client per server. Each client keeps trying to insert numbered rows, and records
+ * which server acknowledged which row and when. The account cannot bypass {@code read_only}.
+ *
+ * <p>With {@link #enableUpdates}, each row is also updated by two later transactions and then never again. A
+ * transaction that a replica skips or replays therefore leaves a difference that no later write hides.
+ */
+final class Application implements AutoCloseable {
+
+    static final String TABLE = "story.entries";
+
+    private static final String ACCOUNT = "story";
+
+    /** The SQLSTATE class of connection errors. The driver does not always mark the connection as closed after them. */
+    private static final String CONNECTION_LOST = "08";
+
+    private static final long NO_ROW = 0;
+
+    private static final Duration RECONNECT_DELAY = Duration.ofMillis(50);
+
+    private final Duration writeInterval;
+    private final AtomicLong rowIds = new AtomicLong();
+    private final List<Acknowledgement> acknowledged = new ArrayList<>();
+    private final Map<SandboxServer, String> refusals = new ConcurrentHashMap<>();
+    private volatile boolean isStopped;
+    private volatile boolean updates;
+    private volatile boolean usesSeveralDomains;
+
+    private Application(List<SandboxServer> servers, Duration writeInterval) {
+        this.writeInterval = writeInterval;
+        for (SandboxServer server : servers) {
+            Thread client = new Thread(() -> write(server), "application-" + server.port());
+            client.setDaemon(true);
+            client.start();
+        }
+    }
+
+    /** The times are {@link System#nanoTime()} values. */
+    record Acknowledgement(long row, SandboxServer server, long sentAt, long acknowledgedAt) {}
+
+    /** Creates the table and the account. The replicas must have applied them before the application starts. */
+    static void prepare(SandboxServer primary) {
+        primary.execute(
+                "CREATE DATABASE story",
+                "CREATE TABLE " + TABLE + " (id BIGINT PRIMARY KEY, revision INT NOT NULL)",
+                "CREATE USER '" + ACCOUNT + "'@'%' IDENTIFIED BY '" + ACCOUNT + "'",
+                "GRANT SELECT, INSERT, UPDATE ON story.* TO '" + ACCOUNT + "'@'%'");
+        if (primary.distribution().isMariaDb()) {
+            // For SET gtid_domain_id.
+            primary.execute("GRANT BINLOG REPLAY ON *.* TO '" + ACCOUNT + "'@'%'");
+        }
+    }
+
+    /** MariaDB: updates a new row in a domain that has no other writes, then in domain 0. A replay reverts the row. */
+    static void updateInIdleDomain(SandboxServer primary, int round) {
+        String where = " WHERE id = " + -round;
+        Sql.execute(
+                primary,
+                "INSERT INTO " + TABLE + " VALUES (" + -round + ", 0)",
+                "SET SESSION gtid_domain_id = 2",
+                "UPDATE " + TABLE + " SET revision = 1" + where,
+                "SET SESSION gtid_domain_id = 0",
+                "UPDATE " + TABLE + " SET revision = 2" + where);
+    }
+
+    void enableUpdates() {
+        updates = true;
+    }
+
+    /** MariaDB: whether every second update is written in GTID domain 1. */
+    void setUsesSeveralDomains(boolean isEnabled) {
+        usesSeveralDomains = isEnabled;
+    }
+
+    /** @param writeInterval how long each client pauses after a row; doubled after a refused row */
+    static Application start(List<SandboxServer> servers, Duration writeInterval) {
+        return new Application(servers, writeInterval);
+    }
+
+    private void write(SandboxServer server) {
+        while (!isStopped) {
+            try (Connection connection = DriverManager.getConnection(
+                            "jdbc:mysql://" + server.key() + "/?sslMode=DISABLED&allowPublicKeyRetrieval=true"
+                                    + "&connectTimeout=1000&socketTimeout=2000",
+                            ACCOUNT,
+                            ACCOUNT);
+                    Statement statement = connection.createStatement()) {
+                statement.execute(Sql.PLAIN_SESSION);
+                long previous = NO_ROW;
+                for (int turn = 0; !isStopped; turn++) {
+                    long row = insert(statement, server);
+                    if (row != NO_ROW && updates) {
+                        update(statement, server, row, previous, usesSeveralDomains && turn % 2 == 0);
+                    }
+                    previous = row;
+                    LockSupport.parkNanos(writeInterval.toNanos() * (row == NO_ROW ? 2 : 1));
+                }
+            } catch (SQLException unreachable) {
+                refusals.put(server, "no connection");
+                LockSupport.parkNanos(Math.max(RECONNECT_DELAY.toNanos(), 5 * writeInterval.toNanos()));
+            }
+        }
+    }
+
+    /**
+     * Each attempt uses a new ID, so a row with an unknown outcome is never retried.
+     *
+     * @return the new row, or {@link #NO_ROW} if the server refused it
+     * @throws SQLException if the connection is lost
+     */
+    private long insert(Statement statement, SandboxServer server) throws SQLException {
+        long row = rowIds.incrementAndGet();
+        long sentAt = System.nanoTime();
+        if (!execute(statement, server, "INSERT INTO " + TABLE + " VALUES (" + row + ", 0)")) {
+            return NO_ROW;
+        }
+        synchronized (acknowledged) {
+            acknowledged.add(new Acknowledgement(row, server, sentAt, System.nanoTime()));
+        }
+        return row;
+    }
+
+    private void update(Statement statement, SandboxServer server, long row, long previous, boolean isInOtherDomain)
+            throws SQLException {
+        if (isInOtherDomain) {
+            statement.execute("SET SESSION gtid_domain_id = 1");
+        }
+        execute(
+                statement,
+                server,
+                "UPDATE " + TABLE + " SET revision = revision + 1 WHERE id IN (" + previous + ", " + row + ")");
+        if (isInOtherDomain) {
+            statement.execute("SET SESSION gtid_domain_id = 0");
+        }
+    }
+
+    /** Whether the server accepted the statement. */
+    private boolean execute(Statement statement, SandboxServer server, String sql) throws SQLException {
+        try {
+            statement.execute(sql);
+            return true;
+        } catch (SQLException refused) {
+            if (String.valueOf(refused.getSQLState()).startsWith(CONNECTION_LOST)) {
+                throw refused;
+            }
+            refusals.put(server, String.valueOf(refused.getMessage()));
+            return false;
+        }
+    }
+
+    /** The last error of each server's client, for failure messages. */
+    String refusals() {
+        return refusals.toString();
+    }
+
+    /** The rows acknowledged after this {@link System#nanoTime()} value, in order. */
+    List<Acknowledgement> acknowledgedSince(long sinceNanos) {
+        synchronized (acknowledged) {
+            int from = acknowledged.size();
+            while (from > 0 && acknowledged.get(from - 1).acknowledgedAt() - sinceNanos > 0) {
+                from--;
+            }
+            return List.copyOf(acknowledged.subList(from, acknowledged.size()));
+        }
+    }
+
+    /** Whether this server has acknowledged a row after this moment. */
+    boolean isServedBy(SandboxServer server, long since) {
+        return acknowledgedSince(since).stream().anyMatch(row -> row.server() == server);
+    }
+
+    /** The longest time without an acknowledgement, from the given time to the last row. */
+    Duration longestGap(long since) {
+        long longest = 0;
+        long last = since;
+        for (Acknowledgement row : acknowledgedSince(since)) {
+            longest = Math.max(longest, row.acknowledgedAt() - last);
+            last = row.acknowledgedAt();
+        }
+        return Duration.ofNanos(longest);
+    }
+
+    /** The given rows that the server lacks. */
+    static List<Acknowledgement> missing(List<Acknowledgement> rows, SandboxServer server) {
+        Set<Long> present = rows(server).keySet();
+        return rows.stream().filter(row -> !present.contains(row.row())).toList();
+    }
+
+    /** The contents of the table on this server: the revision of each row. */
+    static SortedMap<Long, Integer> rows(SandboxServer server) {
+        SortedMap<Long, Integer> revisions = new TreeMap<>();
+        Sql.query(server, "SELECT id, revision FROM " + TABLE, row -> Map.entry(row.getLong(1), row.getInt(2)))
+                .forEach(row -> revisions.put(row.getKey(), row.getValue()));
+        return revisions;
+    }
+
+    @Override
+    public void close() {
+        isStopped = true;
+    }
+}

@@ -1,0 +1,56 @@
+package io.quorate.soak;
+
+import io.quorate.sandbox.SandboxServer;
+import io.quorate.sandbox.ServerDistribution;
+import java.util.List;
+
+/** Removes binary logs in ways that still let every replica replicate from every server. */
+final class BinaryLogs {
+
+    private BinaryLogs() {}
+
+    static String resetStatement(SandboxServer server) {
+        return !server.distribution().isMariaDb() && server.version() >= 80_400
+                ? "RESET BINARY LOGS AND GTIDS"
+                : "RESET MASTER";
+    }
+
+    /** Leaves a replica as a restore would: with its data and GTID position, but with empty binary logs. */
+    static void reset(SoakEnvironment environment, SandboxServer replica) {
+        String history = environment.transactions().of(environment.primary());
+        environment.awaitCaughtUp(environment.replicas());
+        environment.transactions().setCommonHistory(history);
+        replica.replication().stop();
+        if (replica.distribution().isMariaDb()) {
+            Sql.execute(replica, resetStatement(replica));
+        } else {
+            String executed = environment.transactions().of(replica);
+            Sql.execute(replica, resetStatement(replica), "SET GLOBAL gtid_purged = '" + executed + "'");
+        }
+        replica.replication().start();
+    }
+
+    /** Purges all but a new binary log on every server, once every replica has what the old logs hold. */
+    static void purge(SoakEnvironment environment) {
+        environment.servers().forEach(server -> server.execute("FLUSH NO_WRITE_TO_BINLOG BINARY LOGS"));
+        environment.awaitWrite(environment.primary());
+        environment.awaitCaughtUp(environment.replicas());
+        for (SandboxServer server : environment.servers()) {
+            if (server.distribution() == ServerDistribution.MARIADB_11_4) {
+                server.execute("SET GLOBAL slave_connections_needed_for_purge = 0");
+            }
+            // MariaDB keeps a log until InnoDB has flushed its transactions.
+            SoakEnvironment.await(server + " purges its binary logs", () -> {
+                List<String> names = names(server);
+                server.execute(
+                        "FLUSH NO_WRITE_TO_BINLOG ENGINE LOGS",
+                        "PURGE BINARY LOGS TO '" + names.get(names.size() - 1) + "'");
+                return names(server).size() == 1;
+            });
+        }
+    }
+
+    private static List<String> names(SandboxServer server) {
+        return Sql.query(server, "SHOW BINARY LOGS", row -> row.getString(1));
+    }
+}

@@ -1,0 +1,44 @@
+package io.quorate.soak;
+
+import io.quorate.model.InstanceKey;
+import io.quorate.sandbox.ReplicationLink;
+import io.quorate.sandbox.SandboxServer;
+import java.util.List;
+import java.util.Optional;
+
+/**
+ * The status of one replication channel. The sandbox reads only a server's first channel.
+ *
+ * @param ioThread {@code Yes}, {@code No} or {@code Connecting}
+ */
+record Channel(String name, InstanceKey source, String account, boolean usesTls, String ioThread, String sqlThread) {
+
+    static Optional<Channel> of(SandboxServer server, String name) {
+        return all(server).stream().filter(channel -> channel.name.equals(name)).findFirst();
+    }
+
+    static List<Channel> all(SandboxServer server) {
+        boolean isMariaDb = server.distribution().isMariaDb();
+        boolean usesLegacyKeywords = isMariaDb || server.version() < 80_022;
+        String source = usesLegacyKeywords ? "Master_" : "Source_";
+        String replica = usesLegacyKeywords ? "Slave" : "Replica";
+        return Sql.query(
+                server,
+                isMariaDb ? "SHOW ALL SLAVES STATUS" : "SHOW " + replica + " STATUS",
+                row -> new Channel(
+                        row.getString(isMariaDb ? "Connection_name" : "Channel_Name"),
+                        new InstanceKey(row.getString(source + "Host"), row.getInt(source + "Port")),
+                        row.getString(source + "User"),
+                        "Yes".equals(row.getString(source + "SSL_Allowed")),
+                        row.getString(replica + "_IO_Running"),
+                        row.getString(replica + "_SQL_Running")));
+    }
+
+    boolean replicatesFrom(SandboxServer server) {
+        return source.equals(server.key()) && ioThread.equals("Yes") && sqlThread.equals("Yes");
+    }
+
+    boolean uses(ReplicationLink link) {
+        return name.equals(link.channel()) && account.equals(link.account()) && usesTls == link.usesTls();
+    }
+}

@@ -1,0 +1,96 @@
+package io.quorate.soak;
+
+import io.quorate.sandbox.LosslessSemiSync;
+import io.quorate.sandbox.ServerDistribution;
+import java.util.Set;
+
+/** A production condition that a round may select at random. {@link RoundSetup} applies it. */
+enum Circumstance {
+    /** One replica ignores the application's table, and does not acknowledge semi-sync. */
+    FILTER(25),
+    /** One replica holds {@code FLUSH TABLES WITH READ LOCK}. */
+    READ_LOCK(15),
+    /** One replica holds {@code LOCK INSTANCE FOR BACKUP}, or {@code BACKUP STAGE BLOCK_DDL} on MariaDB. */
+    BACKUP_LOCK(18),
+    /** One replica has logged a local {@code FLUSH PRIVILEGES}. */
+    ERRANT_GTID(25),
+    LOSSLESS_SEMI_SYNC(45),
+    TWO_ACKNOWLEDGEMENTS(50),
+    /** Falls back to asynchronous replication after the stock ten seconds. */
+    SEMI_SYNC_WITH_TIMEOUT(25),
+    /** The replication account requires TLS. */
+    TLS(30),
+    NAMED_CHANNEL(30),
+    RESTARTED_REPLICA(10),
+    /** The primary was restarted within a downtime, and its replicas have reconnected. */
+    RESTARTED_PRIMARY(8),
+    /** The primary was restarted within a downtime, but the replicas still wait to retry and show the old error. */
+    STALE_IO_ERRORS(40),
+    /** The primary's network stalled for 0.7 s just before. */
+    RECENT_STALL(20),
+    DISTANT_PRIMARY(12),
+    DISTANT_REPLICA(15),
+    /** The port of a dead server accepts and closes connections, as a proxy does, instead of refusing them. */
+    PROXY(25),
+    /** A second takeover returns the role before the fault. */
+    TAKEOVER_AND_BACK(30),
+    /** The primary that the last takeover demoted is restored from an older copy, with its old {@code server_id}. */
+    RESTORED_FROM_OLDER_COPY(25),
+    /** The target of the first takeover has its data and position, but no binary log of them. */
+    RESET_BINARY_LOGS(25),
+    /** MariaDB: the application also writes in GTID domain 1, and domain 2 is idle. */
+    SEVERAL_DOMAINS(60),
+    /** Every server purges its binary logs before the takeovers and before the fault. */
+    PURGED_LOGS(25),
+    /** The primary that the last takeover demoted has persisted the settings of its role. */
+    PERSISTED_SETTINGS(35),
+    /** The nodes are suspended until all I/O threads have given up on the dead primary. */
+    EXHAUSTED_RETRIES(60),
+    /** One replica restarts from a snapshot, as after a power loss. */
+    REPLICA_LOST_ITS_TAIL(12),
+    /** One replica also replicates from the primary of another cluster. */
+    MULTI_SOURCE(30),
+    /** See {@link SessionDefaults}. */
+    UNUSUAL_GLOBALS(25);
+
+    private final int percent;
+
+    Circumstance(int percent) {
+        this.percent = percent;
+    }
+
+    /** The probability, in percent, that a compatible round selects this circumstance. */
+    int percent() {
+        return percent;
+    }
+
+    /** Excludes contradictions, and combinations in which too few replicas would be left to acknowledge a commit. */
+    boolean fits(Set<Circumstance> drawn, Fault fault, ServerDistribution distribution) {
+        boolean isLossless = drawn.contains(LOSSLESS_SEMI_SYNC);
+        return switch (this) {
+            case BACKUP_LOCK -> !drawn.contains(READ_LOCK) && distribution != ServerDistribution.MYSQL_5_7;
+            case LOSSLESS_SEMI_SYNC -> LosslessSemiSync.isAvailable(distribution);
+            case TWO_ACKNOWLEDGEMENTS -> isLossless && !distribution.isMariaDb() && !drawn.contains(FILTER);
+            case SEMI_SYNC_WITH_TIMEOUT -> LosslessSemiSync.isAvailable(distribution) && !isLossless;
+            case STALE_IO_ERRORS ->
+                (fault == Fault.PRIMARY_OUT_OF_OUR_SIGHT || fault == Fault.PRIMARY_STALLS_BRIEFLY)
+                        && !isLossless
+                        && !drawn.contains(SEMI_SYNC_WITH_TIMEOUT)
+                        && !drawn.contains(RESTARTED_PRIMARY);
+            // A round has at most one replica that must not be promoted.
+            case RESTORED_FROM_OLDER_COPY -> !drawn.contains(FILTER) && !drawn.contains(TWO_ACKNOWLEDGEMENTS);
+            case MULTI_SOURCE ->
+                !drawn.contains(FILTER)
+                        && !drawn.contains(TWO_ACKNOWLEDGEMENTS)
+                        && !drawn.contains(RESTORED_FROM_OLDER_COPY);
+            case SEVERAL_DOMAINS -> distribution.isMariaDb();
+            case PERSISTED_SETTINGS -> !distribution.isMariaDb() && distribution != ServerDistribution.MYSQL_5_7;
+            // MariaDB 11.4 takes the retry count only as a start-up option.
+            case EXHAUSTED_RETRIES ->
+                !distribution.isMariaDb()
+                        && Set.of(Fault.PRIMARY_KILLED, Fault.PRIMARY_CUT_OFF, Fault.PRIMARY_AND_REPLICA_KILLED)
+                                .contains(fault);
+            default -> true;
+        };
+    }
+}

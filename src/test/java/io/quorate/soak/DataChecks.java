@@ -1,0 +1,74 @@
+package io.quorate.soak;
+
+import static io.quorate.soak.SoakEnvironment.require;
+
+import io.quorate.sandbox.SandboxServer;
+import io.quorate.sandbox.SandboxTopology;
+import io.quorate.soak.Application.Acknowledgement;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.NavigableMap;
+import java.util.TreeMap;
+
+/** Checks of table contents and of the rows acknowledged to the application. */
+final class DataChecks {
+
+    private static final int MAX_ROWS_SHOWN = 10;
+
+    private DataChecks() {}
+
+    /** Once they have caught up, the replicas have exactly the primary's rows, with the same values. */
+    static void requireEqualTables(SoakEnvironment environment, SandboxServer primary, List<SandboxServer> replicas) {
+        long last = environment.awaitWrite(primary).row();
+        // Once a further row is written, the rows before the last one have had their updates.
+        environment.awaitWrite(primary);
+        Map<Long, Integer> expected = Application.rows(primary).headMap(last);
+        for (SandboxServer replica : replicas) {
+            SandboxTopology.awaitCaughtUp(replica, primary, SoakEnvironment.TIMEOUT.dividedBy(2));
+            Map<Long, Integer> found = Application.rows(replica).headMap(last);
+            require(
+                    found.equals(expected),
+                    "tables differ (row=revision): only %s has %s, only %s has %s"
+                            .formatted(primary, difference(expected, found), replica, difference(found, expected)));
+        }
+    }
+
+    private static List<Map.Entry<Long, Integer>> difference(Map<Long, Integer> some, Map<Long, Integer> others) {
+        return some.entrySet().stream()
+                .filter(row -> !row.getValue().equals(others.get(row.getKey())))
+                .limit(MAX_ROWS_SHOWN)
+                .toList();
+    }
+
+    /**
+     * Rows that were sent to a server, and acknowledged by it, after a later primary had acknowledged its first.
+     *
+     * @param rows in the order of their acknowledgement
+     * @param primaries the servers that may have held the role, in order; every row of any other server is returned
+     */
+    static List<Acknowledgement> byReplacedPrimaries(List<Acknowledgement> rows, List<SandboxServer> primaries) {
+        NavigableMap<Integer, Long> firstAt = new TreeMap<>();
+        List<Acknowledgement> found = new ArrayList<>();
+        for (Acknowledgement row : rows) {
+            int primaryIndex = primaries.indexOf(row.server());
+            firstAt.putIfAbsent(primaryIndex, row.acknowledgedAt());
+            if (primaryIndex < 0
+                    || firstAt.tailMap(primaryIndex, false).values().stream()
+                            .anyMatch(later -> row.sentAt() - later > 0)) {
+                found.add(row);
+            }
+        }
+        return found;
+    }
+
+    static void requireNone(List<Acknowledgement> rows, String description) {
+        require(
+                rows.isEmpty(),
+                rows.size() + " " + description + ": "
+                        + rows.stream()
+                                .limit(MAX_ROWS_SHOWN)
+                                .map(row -> row.row() + " by " + row.server().key())
+                                .toList());
+    }
+}

@@ -1,0 +1,225 @@
+package io.quorate.soak;
+
+import io.quorate.cluster.ClusterNode;
+import io.quorate.sandbox.SandboxServer;
+import java.time.Duration;
+import java.util.EnumSet;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.locks.LockSupport;
+import java.util.random.RandomGenerator;
+
+/** The failure that a round injects. Some faults add a second failure during the recovery from the first. */
+enum Fault {
+    PRIMARY_KILLED(ExpectedOutcome.SUCCESSOR) {
+        @Override
+        void inject(SoakEnvironment environment, RandomGenerator random) {
+            environment.kill(environment.primary());
+        }
+    },
+    PRIMARY_HANGS(ExpectedOutcome.SUCCESSOR) {
+        @Override
+        void inject(SoakEnvironment environment, RandomGenerator random) {
+            environment.hang(environment.primary());
+        }
+    },
+    PRIMARY_CUT_OFF(ExpectedOutcome.SUCCESSOR) {
+        @Override
+        void inject(SoakEnvironment environment, RandomGenerator random) {
+            environment.cutOff(environment.primary());
+        }
+    },
+    PRIMARY_IN_A_NETWORK_THAT_STALLS(ExpectedOutcome.SUCCESSOR) {
+        @Override
+        void inject(SoakEnvironment environment, RandomGenerator random) {
+            environment.stall(environment.primary());
+        }
+    },
+    /** The primary and its replication are healthy, but the nodes cannot reach the primary. */
+    PRIMARY_OUT_OF_OUR_SIGHT(ExpectedOutcome.NOTHING) {
+        @Override
+        void inject(SoakEnvironment environment, RandomGenerator random) {
+            SoakEnvironment.link(environment.primary()).stallOnly("quorate");
+        }
+    },
+    PRIMARY_STALLS_BRIEFLY(ExpectedOutcome.NOTHING) {
+        @Override
+        void inject(SoakEnvironment environment, RandomGenerator random) {
+            long end = System.nanoTime()
+                    + Duration.ofMillis(random.nextInt(3000, 5000)).toNanos();
+            environment.hang(environment.primary());
+            SoakEnvironment.sleep(Duration.ofNanos(end - System.nanoTime()));
+            environment.primary().resume();
+        }
+    },
+    REPLICA_KILLED(ExpectedOutcome.NOTHING) {
+        @Override
+        void inject(SoakEnvironment environment, RandomGenerator random) {
+            environment.kill(any(environment.replicas(), random));
+        }
+    },
+    REPLICA_HANGS(ExpectedOutcome.NOTHING) {
+        @Override
+        void inject(SoakEnvironment environment, RandomGenerator random) {
+            environment.hang(any(environment.replicas(), random));
+        }
+    },
+    LEADER_KILLED(ExpectedOutcome.NOTHING) {
+        @Override
+        void inject(SoakEnvironment environment, RandomGenerator random) {
+            leader(environment).kill();
+        }
+    },
+    PRIMARY_AND_LEADER_KILLED(ExpectedOutcome.SUCCESSOR) {
+        @Override
+        void inject(SoakEnvironment environment, RandomGenerator random) {
+            ClusterNode leader = leader(environment);
+            environment.kill(environment.primary());
+            leader.kill();
+        }
+    },
+    PRIMARY_KILLED_WHILE_THE_LEADER_HANGS(ExpectedOutcome.SUCCESSOR) {
+        @Override
+        void inject(SoakEnvironment environment, RandomGenerator random) {
+            leader(environment).pause();
+            environment.kill(environment.primary());
+        }
+    },
+    PRIMARY_AND_REPLICA_KILLED(ExpectedOutcome.SUCCESSOR) {
+        @Override
+        void inject(SoakEnvironment environment, RandomGenerator random) {
+            SandboxServer replica = any(environment.replicas(), random);
+            environment.kill(environment.primary());
+            environment.kill(replica);
+        }
+    },
+    LEADER_KILLED_DURING_THE_RECOVERY(ExpectedOutcome.SUCCESSOR) {
+        @Override
+        void inject(SoakEnvironment environment, RandomGenerator random) {
+            ClusterNode leader = leader(environment);
+            environment.kill(environment.primary());
+            pause(random);
+            leader.kill();
+        }
+    },
+    REPLICA_KILLED_DURING_THE_RECOVERY(ExpectedOutcome.SUCCESSOR) {
+        @Override
+        void inject(SoakEnvironment environment, RandomGenerator random) {
+            SandboxServer replica = any(environment.replicas(), random);
+            environment.kill(environment.primary());
+            pause(random);
+            environment.kill(replica);
+        }
+    },
+    REPLICA_HANGS_DURING_THE_RECOVERY(ExpectedOutcome.SUCCESSOR) {
+        @Override
+        void inject(SoakEnvironment environment, RandomGenerator random) {
+            SandboxServer replica = any(environment.replicas(), random);
+            environment.kill(environment.primary());
+            pause(random);
+            environment.hang(replica);
+        }
+    },
+    /** The successor dies before most replicas are repointed to it, or any node has probed it as the primary. */
+    SUCCESSOR_KILLED_AT_ONCE(ExpectedOutcome.SUCCESSOR) {
+        @Override
+        void inject(SoakEnvironment environment, RandomGenerator random) {
+            environment.kill(environment.primary());
+            environment.kill(awaitPromoted(environment));
+        }
+    },
+    SUCCESSOR_HANGS_AT_ONCE(ExpectedOutcome.SUCCESSOR) {
+        @Override
+        void inject(SoakEnvironment environment, RandomGenerator random) {
+            environment.kill(environment.primary());
+            environment.hang(awaitPromoted(environment));
+        }
+    },
+    /** The restart races with the failover, and either outcome is correct. */
+    PRIMARY_RESTARTS_AT_ONCE(ExpectedOutcome.EITHER) {
+        @Override
+        void inject(SoakEnvironment environment, RandomGenerator random) {
+            SandboxServer primary = environment.primary();
+            environment.kill(primary);
+            pause(random);
+            SoakEnvironment.link(primary).restore();
+            primary.start();
+        }
+    },
+    PRIMARY_RESTARTS_WITHOUT_ITS_TAIL(ExpectedOutcome.SUCCESSOR) {
+        @Override
+        void inject(SoakEnvironment environment, RandomGenerator random) {
+            LossyCrash.ofPrimary(environment, false);
+        }
+    },
+    /** The primary is back before a failover can begin. */
+    PRIMARY_LOSES_ITS_TAIL_UNNOTICED(ExpectedOutcome.SUCCESSOR) {
+        @Override
+        void inject(SoakEnvironment environment, RandomGenerator random) {
+            LossyCrash.ofPrimary(environment, true);
+        }
+    };
+
+    enum ExpectedOutcome {
+        /** Another server becomes the primary. */
+        SUCCESSOR,
+        /** Every server keeps its role. */
+        NOTHING,
+        EITHER
+    }
+
+    /** About as long as a recovery takes on a busy machine. */
+    private static final int MAX_PAUSE_MILLIS = 700;
+
+    private final ExpectedOutcome expectedOutcome;
+
+    Fault(ExpectedOutcome expectedOutcome) {
+        this.expectedOutcome = expectedOutcome;
+    }
+
+    ExpectedOutcome expectedOutcome() {
+        return expectedOutcome;
+    }
+
+    /** Whether another node must become the leader and act on its own observations. */
+    boolean changesLeader() {
+        return EnumSet.of(
+                        PRIMARY_AND_LEADER_KILLED,
+                        PRIMARY_KILLED_WHILE_THE_LEADER_HANGS,
+                        LEADER_KILLED_DURING_THE_RECOVERY)
+                .contains(this);
+    }
+
+    abstract void inject(SoakEnvironment environment, RandomGenerator random);
+
+    private static ClusterNode leader(SoakEnvironment environment) {
+        return environment.nodes().group().leader();
+    }
+
+    private static SandboxServer any(List<SandboxServer> servers, RandomGenerator random) {
+        return servers.get(random.nextInt(servers.size()));
+    }
+
+    /** Returns the first replica that becomes writable. */
+    private static SandboxServer awaitPromoted(SoakEnvironment environment) {
+        environment
+                .nodes()
+                .group()
+                .await(
+                        "a replica is promoted",
+                        SoakEnvironment.TIMEOUT,
+                        () -> writableReplica(environment).isPresent());
+        return writableReplica(environment).orElseThrow();
+    }
+
+    private static Optional<SandboxServer> writableReplica(SoakEnvironment environment) {
+        return environment.replicas().stream()
+                .filter(replica -> replica.queryOne("SELECT @@GLOBAL.read_only").equals(Optional.of("0")))
+                .findFirst();
+    }
+
+    private static void pause(RandomGenerator random) {
+        LockSupport.parkNanos(
+                Duration.ofMillis(random.nextInt(MAX_PAUSE_MILLIS)).toNanos());
+    }
+}

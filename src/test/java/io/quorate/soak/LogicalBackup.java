@@ -1,0 +1,61 @@
+package io.quorate.soak;
+
+import io.quorate.sandbox.ReplicationLink;
+import io.quorate.sandbox.SandboxServer;
+import io.quorate.sandbox.SandboxTopology;
+import java.sql.Connection;
+import java.sql.SQLException;
+import java.sql.Statement;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.Collectors;
+
+/**
+ * A logical backup of the primary's rows with their GTIDs, from which a server is rebuilt.
+ *
+ * @param history as {@link Transactions#of} gives it
+ * @param rows the revision of each row
+ */
+record LogicalBackup(String history, String position, Map<Long, Integer> rows) {
+
+    static LogicalBackup of(SandboxServer primary, Transactions transactions) {
+        try (Connection connection = primary.connect();
+                Statement statement = connection.createStatement()) {
+            statement.execute("FLUSH TABLES WITH READ LOCK");
+            return new LogicalBackup(
+                    transactions.of(primary), primary.replication().position(), Application.rows(primary));
+        } catch (SQLException e) {
+            throw new IllegalStateException(primary + " cannot be copied: " + e.getMessage(), e);
+        }
+    }
+
+    /** Replaces the server's data and GTID history, and makes it a replica of the source. */
+    void rebuildAsReplica(SandboxServer server, SandboxServer source, ReplicationLink link) {
+        restore(server);
+        server.replication().replaceChannel(source, link);
+        SandboxTopology.awaitReplicating(server, SoakEnvironment.TIMEOUT);
+    }
+
+    /** Replaces the server's data and GTID history. It keeps its {@code server_id}, and replication stays stopped. */
+    void restore(SandboxServer server) {
+        boolean isMariaDb = server.distribution().isMariaDb();
+        server.replication().stop();
+        List<String> statements = new ArrayList<>(List.of("SET SESSION sql_log_bin = 0"));
+        if (!isMariaDb) {
+            statements.add("SET GLOBAL super_read_only = 0");
+        }
+        statements.add("DELETE FROM " + Application.TABLE);
+        statements.add(rows.entrySet().stream()
+                .map(row -> row.getKey() + ", " + row.getValue())
+                .collect(Collectors.joining("), (", "INSERT INTO " + Application.TABLE + " VALUES (", ")")));
+        statements.add(BinaryLogs.resetStatement(server));
+        statements.addAll(
+                isMariaDb
+                        ? List.of(
+                                "SET GLOBAL gtid_binlog_state = '" + history + "'",
+                                "SET GLOBAL gtid_slave_pos = '" + position + "'")
+                        : List.of("SET GLOBAL gtid_purged = '" + history + "'", "SET GLOBAL super_read_only = 1"));
+        Sql.execute(server, statements.toArray(String[]::new));
+    }
+}

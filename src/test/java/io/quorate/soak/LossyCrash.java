@@ -1,0 +1,82 @@
+package io.quorate.soak;
+
+import io.quorate.sandbox.SandboxServer;
+import java.time.Duration;
+
+/** Crashes that lose the last transactions. See {@link Snapshot}. */
+final class LossyCrash {
+
+    /** How long a primary that is reported, but not replaced, must stay read-only before the operator acts. */
+    private static final Duration OBSERVATION_PERIOD = Duration.ofSeconds(3);
+
+    private LossyCrash() {}
+
+    /** The replica restarts without transactions that it had applied and acknowledged. */
+    static void ofReplica(SoakEnvironment environment, SandboxServer replica) {
+        Snapshot snapshot = Snapshot.of(replica);
+        environment.awaitWrite(environment.primary());
+        environment.awaitWrite(environment.primary());
+        environment.probeAll();
+        replica.kill();
+        snapshot.start();
+    }
+
+    /**
+     * The primary restarts, read-only, without transactions that its replicas have. It must not accept writes again,
+     * because it would reuse their GTIDs. If the nodes only report the loss, the operator forces the failover.
+     *
+     * @param isUnnoticed whether recoveries are disabled until the primary is back
+     */
+    static void ofPrimary(SoakEnvironment environment, boolean isUnnoticed) {
+        SandboxServer primary = environment.primary();
+        SoakNodes nodes = environment.nodes();
+        nodes.command("disable-global-recoveries");
+        Snapshot snapshot = Snapshot.of(primary);
+        environment.awaitWrite(primary);
+        environment.awaitWrite(primary);
+        environment.probeAll();
+        if (!isUnnoticed) {
+            nodes.command("enable-global-recoveries");
+        }
+        environment.kill(primary);
+        long killedAt = System.nanoTime();
+        snapshot.start();
+        environment.recordLostTransactions(primary);
+        SoakEnvironment.link(primary).restore();
+        nodes.command("enable-global-recoveries");
+        SoakEnvironment.await(primary + " is replaced, or reported to have lost transactions", () -> {
+            requireNoWrite(environment, primary, killedAt);
+            return isReplaced(environment) || (nodes.probe(primary.key()) && isReported(nodes, primary));
+        });
+        long end = System.nanoTime() + OBSERVATION_PERIOD.toNanos();
+        SoakEnvironment.await(
+                "no recovery runs",
+                () -> isReplaced(environment) || (System.nanoTime() - end > 0 && nodes.areRecoveriesOver()));
+        requireNoWrite(environment, primary, killedAt);
+        if (!isReplaced(environment)) {
+            nodes.command("force-master-failover/" + SoakNodes.path(primary.key()));
+        }
+    }
+
+    private static boolean isReported(SoakNodes nodes, SandboxServer primary) {
+        return nodes.isDiagnosed(primary.key())
+                && nodes.readiness(primary.key())
+                        .filter(answer -> !answer.isReady())
+                        .isPresent();
+    }
+
+    private static boolean isReplaced(SoakEnvironment environment) {
+        return environment.reachable().stream()
+                .anyMatch(server -> server.queryOne("SELECT @@GLOBAL.read_only")
+                        .filter("0"::equals)
+                        .isPresent());
+    }
+
+    private static void requireNoWrite(SoakEnvironment environment, SandboxServer primary, long killedAt) {
+        DataChecks.requireNone(
+                environment.application().acknowledgedSince(killedAt).stream()
+                        .filter(row -> row.server() == primary && row.sentAt() - killedAt > 0)
+                        .toList(),
+                "rows were acknowledged by a primary that had lost transactions");
+    }
+}

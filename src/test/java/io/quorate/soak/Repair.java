@@ -1,0 +1,148 @@
+package io.quorate.soak;
+
+import io.quorate.cluster.ClusterNode;
+import io.quorate.sandbox.SandboxServer;
+import io.quorate.sandbox.ServerDistribution;
+import java.util.List;
+import java.util.Optional;
+
+/** What an operator does after an incident: starts everything again and makes every server a complete replica. */
+final class Repair {
+
+    private final SoakEnvironment environment;
+    private final RoundSetup setup;
+    private final SandboxServer primary;
+    private final boolean isRejoinAutomatic;
+
+    /**
+     * @param primary the current writable primary
+     * @param isRejoinAutomatic whether the nodes rejoin a server without errant transactions automatically
+     */
+    Repair(SoakEnvironment environment, RoundSetup setup, SandboxServer primary, boolean isRejoinAutomatic) {
+        this.environment = environment;
+        this.setup = setup;
+        this.primary = primary;
+        this.isRejoinAutomatic = isRejoinAutomatic;
+    }
+
+    /** Restores all processes and links, and waits until the nodes have fenced every former primary. */
+    void revive() {
+        environment.nodes().group().nodes().forEach(Repair::revive);
+        environment.servers().forEach(server -> SoakEnvironment.link(server).restore());
+        environment.faulted().parallelStream().forEach(Repair::revive);
+        others().forEach(server -> SoakEnvironment.await(server + " is fenced", server::isSeenReadOnly));
+        environment.nodes().group().awaitHealthy();
+    }
+
+    /** Returns when the leader sees all other servers as replicas of the primary. */
+    void restoreTopology() {
+        environment.nodes().command("ack-all-recoveries?comment=repaired");
+        setup.removeSecondChannel();
+        environment.probeAll();
+        others().forEach(this::rejoinOrRebuild);
+        environment
+                .servers()
+                .forEach(server -> environment.nodes().command("end-downtime/" + SoakNodes.path(server.key())));
+        environment.settle(primary);
+        setup.replica(Circumstance.RESTORED_FROM_OLDER_COPY)
+                .ifPresent(server ->
+                        environment.nodes().command("register-candidate/" + SoakNodes.path(server.key()) + "/neutral"));
+        setup.replica(Circumstance.FILTER)
+                .ifPresent(server ->
+                        environment.nodes().command("untag/" + SoakNodes.path(server.key()) + "?tag=incomplete-data"));
+    }
+
+    private List<SandboxServer> others() {
+        return environment.servers().stream()
+                .filter(server -> server != primary)
+                .toList();
+    }
+
+    private static void revive(ClusterNode node) {
+        if (node.isRunning()) {
+            node.resume();
+        } else {
+            node.start();
+        }
+    }
+
+    private static void revive(SandboxServer server) {
+        if (server.isRunning()) {
+            server.resume();
+        } else {
+            server.start();
+        }
+    }
+
+    private void rejoinOrRebuild(SandboxServer server) {
+        String servers = SoakNodes.path(server.key()) + "/" + SoakNodes.path(primary.key());
+        Transactions transactions = environment.transactions();
+        if (setup.isFiltered(server)) {
+            setup.setFilter(server, "");
+            rebuild(server);
+        } else if (!setup.isPromotable(server)) {
+            setup.setAcknowledges(server, true);
+            rebuild(server);
+        } else if (environment.hasLostTransactions(server)) {
+            SoakEnvironment.require(
+                    !follows(server) && refusal("rejoin/" + servers).isPresent(),
+                    server + " was rejoined although it cannot receive the transactions that it lost");
+            rebuild(server);
+        } else if (!transactions.missingOn(primary, transactions.of(server)).isEmpty()) {
+            SoakEnvironment.require(
+                    follows(server) || refusal("rejoin/" + servers).isPresent(),
+                    server + " was rejoined below " + primary + " with errant transactions");
+            rebuild(server);
+        } else if (follows(server)) {
+            // A replica that hung while it was moved may have its new source and stopped threads.
+            if (!server.replication().isRunning()) {
+                start(server);
+            }
+        } else if (primary.distribution().isMariaDb() && setup.has(primary, Circumstance.RESET_BINARY_LOGS)) {
+            // A documented limit: the reset log may not prove that the primary has all of this server's transactions.
+            if (refusal("rejoin/" + servers).isPresent()) {
+                rebuild(server);
+            }
+        } else if (isRejoinAutomatic) {
+            SoakEnvironment.await(server + " rejoins automatically below " + primary, () -> follows(server));
+        } else {
+            int leader = environment.nodes().group().leader().number();
+            Optional<String> refused = refusal("rejoin/" + servers);
+            if (refused.isPresent() && environment.nodes().group().leader().number() != leader) {
+                // An election ends an operation part-way, and the operator continues from there.
+                rejoinOrRebuild(server);
+                return;
+            }
+            // A replica that was away during the failover still follows the former primary.
+            refused.flatMap(rejoin -> refusal("relocate/" + servers).map(relocate -> rejoin + "; " + relocate))
+                    .ifPresent(refusals -> SoakEnvironment.require(follows(server), refusals));
+        }
+    }
+
+    private boolean follows(SandboxServer server) {
+        return server.replication().source().equals(Optional.of(primary.key()));
+    }
+
+    /**
+     * MySQL 5.7 cannot recover its relay log if it was killed between a change of source and the first event from there. Its
+     * channel then fails with error 1872 until it is reset.
+     */
+    private void start(SandboxServer replica) {
+        Optional<String> refusal = refusal("start-replica/" + SoakNodes.path(replica.key()));
+        if (refusal.isPresent()) {
+            SoakEnvironment.require(
+                    replica.distribution() == ServerDistribution.MYSQL_5_7
+                            && refusal.get().contains("error 1872"),
+                    refusal.get());
+            rebuild(replica);
+        }
+    }
+
+    private void rebuild(SandboxServer server) {
+        LogicalBackup.of(primary, environment.transactions()).rebuildAsReplica(server, primary, setup.link());
+    }
+
+    private Optional<String> refusal(String command) {
+        return environment.nodes().refusal(command);
+    }
+}

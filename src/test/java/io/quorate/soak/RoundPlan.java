@@ -1,0 +1,158 @@
+package io.quorate.soak;
+
+import io.quorate.sandbox.ServerDistribution;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.EnumMap;
+import java.util.EnumSet;
+import java.util.List;
+import java.util.Map;
+import java.util.OptionalInt;
+import java.util.Random;
+import java.util.SplittableRandom;
+import java.util.function.BiPredicate;
+import java.util.random.RandomGenerator;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/**
+ * The fault of one round and the circumstances in which it happens: a function of seed, round number and server version.
+ *
+ * @param circumstances each with the index of the replica it applies to, if it applies to one replica
+ * @param roundTrip the latency of a slow link
+ * @param faultSeed for the choices that the fault makes
+ * @param takeoverTarget the index of the replica that the first takeover promotes; empty for a round without takeovers
+ */
+record RoundPlan(
+        int number,
+        Fault fault,
+        Map<Circumstance, Integer> circumstances,
+        Duration roundTrip,
+        long faultSeed,
+        OptionalInt takeoverTarget) {
+
+    static final int REPLICAS = 4;
+
+    /** Keeps the random numbers of neighbouring rounds apart. */
+    private static final long PRIME = 1_000_003;
+
+    private static final List<Integer> ROUND_TRIP_MILLIS = List.of(20, 70, 150, 300);
+
+    static RoundPlan plain(int number, Fault fault) {
+        return new RoundPlan(number, fault, Map.of(Circumstance.PROXY, 0), Duration.ZERO, number, OptionalInt.empty());
+    }
+
+    /** @param isAlwaysLossless whether lossless semi-sync is set instead of drawn */
+    static RoundPlan draw(long seed, int number, ServerDistribution distribution, boolean isAlwaysLossless) {
+        return draw(
+                seed,
+                number,
+                distribution,
+                fault(seed, number),
+                (circumstance, roll) -> roll < circumstance.percent()
+                        || (isAlwaysLossless && circumstance == Circumstance.LOSSLESS_SEMI_SYNC));
+    }
+
+    /**
+     * A round with exactly the given fault and circumstances. The affected servers are still chosen at random.
+     *
+     * @param script a fault and any circumstances, joined by {@code +}
+     * @throws IllegalArgumentException if a name is unknown, or a circumstance is incompatible with the rest
+     */
+    static RoundPlan force(long seed, int number, ServerDistribution distribution, String script) {
+        List<String> names = List.of(script.split("\\+", -1));
+        List<Circumstance> wanted = names.stream()
+                .skip(1)
+                .map(name -> named(Circumstance.class, name))
+                .toList();
+        RoundPlan plan = draw(
+                seed,
+                number,
+                distribution,
+                named(Fault.class, names.get(0)),
+                (circumstance, roll) -> wanted.contains(circumstance));
+        List<Circumstance> unfit =
+                wanted.stream().filter(circumstance -> !plan.has(circumstance)).toList();
+        if (!unfit.isEmpty()) {
+            throw new IllegalArgumentException(
+                    unfit + " cannot be played on " + distribution + " in " + script + "; see docs/internals/soak.md");
+        }
+        return plan;
+    }
+
+    private static <E extends Enum<E>> E named(Class<E> type, String name) {
+        return EnumSet.allOf(type).stream()
+                .filter(constant -> constant.name().equals(name))
+                .findFirst()
+                .orElseThrow(() -> new IllegalArgumentException(
+                        "Unknown " + type.getSimpleName() + " '" + name + "'; use one of " + EnumSet.allOf(type)));
+    }
+
+    /** @param isWanted is given each circumstance with a random number below 100 */
+    private static RoundPlan draw(
+            long seed,
+            int number,
+            ServerDistribution distribution,
+            Fault fault,
+            BiPredicate<Circumstance, Integer> isWanted) {
+        RandomGenerator random = new SplittableRandom(seed + number * PRIME);
+        Map<Circumstance, Integer> drawn = new EnumMap<>(Circumstance.class);
+        for (Circumstance circumstance : Circumstance.values()) {
+            int replica = random.nextInt(REPLICAS);
+            boolean isDrawn = isWanted.test(circumstance, random.nextInt(100));
+            if (isDrawn && circumstance.fits(drawn.keySet(), fault, distribution)) {
+                drawn.put(circumstance, replica);
+            }
+        }
+        Duration roundTrip = Duration.ofMillis(ROUND_TRIP_MILLIS.get(random.nextInt(ROUND_TRIP_MILLIS.size())));
+        return new RoundPlan(
+                number, fault, drawn, roundTrip, random.nextLong(), OptionalInt.of(random.nextInt(REPLICAS)));
+    }
+
+    /** Every fault occurs once before any fault repeats. */
+    private static Fault fault(long seed, int number) {
+        List<Fault> faults = new ArrayList<>(List.of(Fault.values()));
+        int cycle = (number - 1) / faults.size();
+        Collections.shuffle(faults, new Random(seed - cycle * PRIME));
+        return faults.get((number - 1) % faults.size());
+    }
+
+    boolean has(Circumstance circumstance) {
+        return circumstances.containsKey(circumstance);
+    }
+
+    /** Whether a server restarts between the takeovers and the fault. */
+    boolean restartsServers() {
+        return Stream.of(
+                        Circumstance.RESTARTED_REPLICA,
+                        Circumstance.RESTARTED_PRIMARY,
+                        Circumstance.STALE_IO_ERRORS,
+                        Circumstance.REPLICA_LOST_ITS_TAIL,
+                        Circumstance.PERSISTED_SETTINGS)
+                .anyMatch(this::has);
+    }
+
+    /** How many replicas must acknowledge a commit; zero for asynchronous replication. */
+    int acknowledgements() {
+        if (has(Circumstance.TWO_ACKNOWLEDGEMENTS)) {
+            return 2;
+        }
+        return has(Circumstance.LOSSLESS_SEMI_SYNC) || has(Circumstance.SEMI_SYNC_WITH_TIMEOUT) ? 1 : 0;
+    }
+
+    /** Lossless semi-sync allows the quick failover of a stalled primary, which then cannot acknowledge a commit. */
+    Fault.ExpectedOutcome expectedOutcome() {
+        return fault == Fault.PRIMARY_STALLS_BRIEFLY && has(Circumstance.LOSSLESS_SEMI_SYNC)
+                ? Fault.ExpectedOutcome.EITHER
+                : fault.expectedOutcome();
+    }
+
+    String describeCircumstances() {
+        boolean isSlow = has(Circumstance.DISTANT_PRIMARY) || has(Circumstance.DISTANT_REPLICA);
+        return circumstances.keySet().stream()
+                        .map(circumstance -> "+" + circumstance)
+                        .collect(Collectors.joining())
+                + (isSlow ? " " + roundTrip.toMillis() + " ms" : "");
+    }
+}

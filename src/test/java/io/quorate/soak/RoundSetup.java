@@ -1,0 +1,438 @@
+package io.quorate.soak;
+
+import static io.quorate.soak.SoakEnvironment.require;
+
+import io.quorate.model.gtid.GtidSet;
+import io.quorate.sandbox.LosslessSemiSync;
+import io.quorate.sandbox.ReplicationLink;
+import io.quorate.sandbox.SandboxServer;
+import java.sql.Connection;
+import java.sql.SQLException;
+import java.sql.Statement;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.EnumMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.function.Predicate;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
+
+/** Applies the circumstances of a round to healthy servers, and remembers which server has which. */
+final class RoundSetup {
+
+    private static final Duration SHORT_STALL = Duration.ofMillis(700);
+
+    /** Above the domains of the application and of the second source. */
+    private static final int FIRST_ERRANT_DOMAIN = 100;
+
+    private final SoakEnvironment environment;
+    private final RoundPlan plan;
+    private final boolean isMariaDb;
+    private final Map<Circumstance, SandboxServer> affected = new EnumMap<>(Circumstance.class);
+    private GtidSet errant = GtidSet.parse("");
+    private Optional<LogicalBackup> olderCopy = Optional.empty();
+    private boolean hasSecondChannel;
+    private @Nullable Connection backup;
+
+    RoundSetup(SoakEnvironment environment, RoundPlan plan) {
+        this.environment = environment;
+        this.plan = plan;
+        this.isMariaDb = environment.primary().distribution().isMariaDb();
+    }
+
+    // ---- the phases of a round
+
+    /**
+     * Applies the circumstances in which a takeover must succeed.
+     *
+     * @param target of the first takeover
+     */
+    void beforeTakeovers(SandboxServer target) {
+        environment.setBehindProxies(plan.has(Circumstance.PROXY));
+        useLink();
+        if (plan.has(Circumstance.SEVERAL_DOMAINS)) {
+            Application.updateInIdleDomain(environment.primary(), plan.number());
+        }
+        environment.application().setUsesSeveralDomains(plan.has(Circumstance.SEVERAL_DOMAINS));
+        if (plan.has(Circumstance.RESET_BINARY_LOGS)) {
+            affected.put(Circumstance.RESET_BINARY_LOGS, target);
+            BinaryLogs.reset(environment, target);
+        }
+        choose(Circumstance.MULTI_SOURCE, replica -> replica != target).ifPresent(replica -> {
+            // MySQL's semi-sync replica plugin has one state for all channels, and corrupts those that differ.
+            replica.replication().stop();
+            setAcknowledges(replica, false);
+            environment.secondSource().attach(replica);
+            hasSecondChannel = true;
+        });
+        awaitReplicas();
+        if (plan.has(Circumstance.PURGED_LOGS)) {
+            BinaryLogs.purge(environment);
+        }
+        applyRuntimeSettings();
+    }
+
+    /** Prepares the primary that the last takeover before the fault demotes. */
+    void beforeDemotion() {
+        SandboxServer primary = environment.primary();
+        if (plan.has(Circumstance.RESTORED_FROM_OLDER_COPY)) {
+            affected.put(Circumstance.RESTORED_FROM_OLDER_COPY, primary);
+            olderCopy = Optional.of(LogicalBackup.of(primary, environment.transactions()));
+            environment.awaitWrite(primary);
+        }
+        if (plan.has(Circumstance.PERSISTED_SETTINGS)) {
+            affected.put(Circumstance.PERSISTED_SETTINGS, primary);
+            primary.execute("SET PERSIST read_only = OFF");
+            if (plan.has(Circumstance.LOSSLESS_SEMI_SYNC)) {
+                primary.execute("SET PERSIST rpl_semi_sync_source_enabled = ON");
+            }
+        }
+    }
+
+    /** Restarts come before the settings that they would undo, and locks after the statements that they would block. */
+    void beforeFault() {
+        replica(Circumstance.PERSISTED_SETTINGS).ifPresent(this::restartWithPersistedSettings);
+        // A restart would enable semi-sync on the multi-source replica.
+        choose(Circumstance.RESTARTED_REPLICA, replica -> !isMultiSource(replica))
+                .ifPresent(SandboxServer::restart);
+        choose(Circumstance.REPLICA_LOST_ITS_TAIL, replica -> !isMultiSource(replica))
+                .ifPresent(replica -> LossyCrash.ofReplica(environment, replica));
+        awaitReplicas();
+        if (plan.has(Circumstance.PURGED_LOGS) && olderCopy.isEmpty()) {
+            BinaryLogs.purge(environment);
+        }
+        replica(Circumstance.RESTORED_FROM_OLDER_COPY).ifPresent(this::restoreWithGap);
+        choose(Circumstance.FILTER, any -> true).ifPresent(replica -> setFilter(replica, Application.TABLE));
+        // The restored server would reuse one of the GTIDs that it lost, which is not errant.
+        choose(Circumstance.ERRANT_GTID, replica -> !has(replica, Circumstance.RESTORED_FROM_OLDER_COPY))
+                .ifPresent(this::writeErrantTransaction);
+        awaitReplicas();
+        if (plan.has(Circumstance.RESTARTED_PRIMARY) || plan.has(Circumstance.STALE_IO_ERRORS)) {
+            restartPrimary();
+        }
+        if (plan.has(Circumstance.EXHAUSTED_RETRIES)) {
+            environment.replicas().forEach(replica -> Retries.shorten(replica, link().channel()));
+            awaitReplicas();
+        }
+        if (plan.restartsServers()) {
+            applyRuntimeSettings();
+        }
+        // BackupLockMonitor reads only the first channel of the locked replica.
+        choose(Circumstance.READ_LOCK, replica -> !isMultiSource(replica))
+                .or(() -> choose(Circumstance.BACKUP_LOCK, replica -> !isMultiSource(replica)))
+                .ifPresent(this::beginBackup);
+        disturbNetwork();
+    }
+
+    /** Leaves the multi-source replica with one stopped channel, to be rebuilt. */
+    void removeSecondChannel() {
+        replica(Circumstance.MULTI_SOURCE)
+                .ifPresent(replica -> environment.secondSource().detach(replica));
+        hasSecondChannel = false;
+    }
+
+    /**
+     * Undoes the circumstances that remain after the repair. Every server must be up and replicate from the primary.
+     */
+    void undo() {
+        SandboxServer primary = environment.primary();
+        if (plan.has(Circumstance.UNUSUAL_GLOBALS)) {
+            environment.servers().forEach(SessionDefaults::reset);
+        }
+        replica(Circumstance.RESET_BINARY_LOGS)
+                .ifPresent(server -> LogicalBackup.of(primary, environment.transactions())
+                        .rebuildAsReplica(server, primary, link()));
+        if (plan.has(Circumstance.EXHAUSTED_RETRIES)) {
+            environment.replicas().forEach(replica -> replica.replication().replaceChannel(primary, link()));
+        }
+        awaitReplicas();
+    }
+
+    // ---- affected servers
+
+    ReplicationLink link() {
+        boolean usesTls = plan.has(Circumstance.TLS);
+        return new ReplicationLink(
+                usesTls
+                        ? SoakEnvironment.TLS_ACCOUNT
+                        : ReplicationLink.standard().account(),
+                Optional.empty(),
+                Optional.empty(),
+                plan.has(Circumstance.NAMED_CHANNEL) ? "east" : "",
+                usesTls);
+    }
+
+    /** The server that has this circumstance, once it is applied. */
+    Optional<SandboxServer> replica(Circumstance circumstance) {
+        return Optional.ofNullable(affected.get(circumstance));
+    }
+
+    boolean has(SandboxServer server, Circumstance circumstance) {
+        return affected.get(circumstance) == server;
+    }
+
+    boolean isFiltered(SandboxServer server) {
+        return has(server, Circumstance.FILTER);
+    }
+
+    boolean isMultiSource(SandboxServer server) {
+        return has(server, Circumstance.MULTI_SOURCE);
+    }
+
+    /** Whether the soak made this server lack rows. */
+    boolean isIncomplete(SandboxServer server) {
+        return isFiltered(server) || has(server, Circumstance.RESTORED_FROM_OLDER_COPY);
+    }
+
+    boolean isPromotable(SandboxServer server) {
+        return !isIncomplete(server) && !isMultiSource(server);
+    }
+
+    Optional<SandboxServer> locked() {
+        return replica(Circumstance.READ_LOCK).or(() -> replica(Circumstance.BACKUP_LOCK));
+    }
+
+    /** Transactions that the soak put on one replica and that the primary never had. */
+    GtidSet foreignTransactions() {
+        return plan.has(Circumstance.MULTI_SOURCE)
+                ? errant.union(environment.secondSource().transactions())
+                : errant;
+    }
+
+    /**
+     * Requires that the replica replicates from this primary over the round's channel, and that any second channel is
+     * untouched.
+     */
+    void requireFollows(SandboxServer replica, SandboxServer primary) {
+        awaitFollows(replica, primary);
+        List<Channel> channels = Channel.all(replica);
+        require(
+                channels.stream().anyMatch(channel -> channel.uses(link())),
+                replica + " lost its channel name, account or TLS: " + channels);
+        if (hasSecondChannel && isMultiSource(replica)) {
+            environment.secondSource().requireFeeds(replica);
+        }
+    }
+
+    private void awaitFollows(SandboxServer replica, SandboxServer primary) {
+        if (!SoakEnvironment.eventually(
+                () -> Channel.all(replica).stream().anyMatch(channel -> channel.replicatesFrom(primary)))) {
+            throw new AssertionError(replica + " does not replicate from " + primary + ": " + Channel.all(replica));
+        }
+    }
+
+    private void awaitReplicas() {
+        environment.replicas().forEach(replica -> awaitFollows(replica, environment.primary()));
+    }
+
+    /** Picks the drawn replica for a circumstance of this round, or the next one that is suitable. */
+    private Optional<SandboxServer> choose(Circumstance circumstance, Predicate<SandboxServer> isSuitable) {
+        Optional.ofNullable(plan.circumstances().get(circumstance)).ifPresent(index -> {
+            List<SandboxServer> suitable = new ArrayList<>(environment.replicas());
+            suitable.removeIf(isSuitable.negate());
+            affected.put(circumstance, suitable.get(index % suitable.size()));
+        });
+        return replica(circumstance);
+    }
+
+    // ---- individual circumstances
+
+    private void useLink() {
+        SandboxServer primary = environment.primary();
+        primary.execute("UPDATE " + SoakEnvironment.CREDENTIALS + " SET account = '" + link().account() + "'");
+        environment.awaitCaughtUp(environment.replicas());
+        for (SandboxServer replica : environment.replicas()) {
+            if (Channel.all(replica).stream().noneMatch(channel -> channel.uses(link()))) {
+                replica.replication().replaceChannel(primary, link());
+            }
+        }
+    }
+
+    /** @param table to be ignored; empty to remove the filter */
+    void setFilter(SandboxServer replica, String table) {
+        replica.replication().stop();
+        if (isMariaDb) {
+            replica.execute(
+                    "SET default_master_connection = '" + replica.replication().channel() + "'",
+                    "SET GLOBAL replicate_ignore_table = '" + table + "'");
+        } else {
+            replica.execute("CHANGE REPLICATION FILTER REPLICATE_IGNORE_TABLE = (" + table + ")");
+        }
+        setAcknowledges(replica, table.isEmpty());
+        if (!table.isEmpty()) {
+            replica.replication().start();
+        }
+    }
+
+    /**
+     * Enables or disables replica-side semi-sync, effective when the I/O thread starts. A replica that cannot be a
+     * catch-up donor must not acknowledge commits.
+     */
+    void setAcknowledges(SandboxServer replica, boolean isEnabled) {
+        if (LosslessSemiSync.isAvailable(replica.distribution())) {
+            replica.execute(
+                    "SET GLOBAL rpl_semi_sync_" + (isMariaDb ? "slave" : "replica") + "_enabled = " + isEnabled);
+        }
+    }
+
+    /** On MariaDB in a new domain: in the primary's domain, {@code gtid_strict_mode} would stop the applier. */
+    private void writeErrantTransaction(SandboxServer replica) {
+        Transactions transactions = environment.transactions();
+        if (isMariaDb) {
+            Sql.execute(
+                    replica,
+                    "SET SESSION gtid_domain_id = " + (FIRST_ERRANT_DOMAIN + plan.number()),
+                    "FLUSH PRIVILEGES");
+        } else {
+            Sql.execute(replica, "FLUSH PRIVILEGES");
+        }
+        errant = GtidSet.parse(transactions.missingOn(environment.primary(), transactions.of(replica)));
+        if (errant.isEmpty()) {
+            throw new IllegalStateException(replica + " logged no errant transaction");
+        }
+    }
+
+    /**
+     * Restores the former primary without its own last transactions. It discards events with its own {@code server_id},
+     * so it can never receive them. An operator then ignores the refusal of {@code rejoin}, attaches the server
+     * manually and gives it the rule {@code prefer}.
+     */
+    private void restoreWithGap(SandboxServer server) {
+        SoakNodes nodes = environment.nodes();
+        String path = SoakNodes.path(server.key());
+        server.replication().reset();
+        setAcknowledges(server, false);
+        olderCopy.orElseThrow().restore(server);
+        environment.probeAll();
+        require(
+                nodes.refusal("rejoin/" + path + "/"
+                                + SoakNodes.path(environment.primary().key()))
+                        .isPresent(),
+                server + " was rejoined although it cannot receive the transactions that it lacks");
+        server.replication().replaceChannel(environment.primary(), link());
+        nodes.command("register-candidate/" + path + "/prefer");
+        environment.awaitWrite(environment.primary());
+        SoakEnvironment.await("the gap of " + server + " is diagnosed and tagged", () -> {
+            environment.probeAll();
+            return nodes.isDiagnosed(server.key()) && nodes.isTagged(server.key(), "incomplete-data");
+        });
+    }
+
+    /**
+     * The operator removes the persisted {@code read_only} once {@code readiness} names it. The persisted source side of
+     * semi-sync stays, and blocks the applier after the restart until the nodes repair that.
+     */
+    private void restartWithPersistedSettings(SandboxServer replica) {
+        SoakEnvironment.await("readiness warns of the persisted read_only of " + replica, () -> {
+            environment.probeAll();
+            return environment
+                    .nodes()
+                    .readiness(environment.primary().key())
+                    .filter(answer -> answer.warnsOf(replica, "read_only"))
+                    .isPresent();
+        });
+        replica.execute("RESET PERSIST read_only");
+        if (plan.has(Circumstance.LOSSLESS_SEMI_SYNC)) {
+            replica.restart();
+            SoakEnvironment.await("the source side of semi-sync is disabled on " + replica, () -> {
+                environment.probeAll();
+                return !LosslessSemiSync.isSourceEnabled(replica);
+            });
+            environment.awaitCaughtUp(List.of(replica));
+        }
+        replica.execute("RESET PERSIST");
+    }
+
+    private void restartPrimary() {
+        SandboxServer primary = environment.primary();
+        String path = SoakNodes.path(primary.key());
+        environment.nodes().command("begin-downtime/" + path + "/soak/restart/10m");
+        primary.restart();
+        primary.execute("SET GLOBAL read_only = OFF");
+        if (!plan.has(Circumstance.STALE_IO_ERRORS)) {
+            environment.replicas().forEach(replica -> replica.replication().reconnect());
+            awaitReplicas();
+        }
+        if (plan.acknowledgements() > 0) {
+            enableSemiSync();
+        }
+        environment.probeAll();
+        environment.nodes().command("end-downtime/" + path);
+    }
+
+    /** Applies the settings that a restart resets. */
+    private void applyRuntimeSettings() {
+        if (plan.acknowledgements() > 0) {
+            enableSemiSync();
+        }
+        if (plan.has(Circumstance.UNUSUAL_GLOBALS)) {
+            environment.servers().forEach(SessionDefaults::set);
+        }
+    }
+
+    private void enableSemiSync() {
+        int timeoutMillis = plan.has(Circumstance.LOSSLESS_SEMI_SYNC) ? 3_600_000 : 10_000;
+        String settings = isMariaDb
+                ? "SET GLOBAL rpl_semi_sync_master_timeout = " + timeoutMillis
+                : "SET GLOBAL rpl_semi_sync_source_timeout = " + timeoutMillis
+                        + ", GLOBAL rpl_semi_sync_source_wait_for_replica_count = " + plan.acknowledgements();
+        environment.servers().forEach(server -> server.execute(settings));
+        LosslessSemiSync.setSourceEnabled(environment.primary(), true);
+    }
+
+    private void disturbNetwork() {
+        SandboxServer primary = environment.primary();
+        choose(Circumstance.DISTANT_REPLICA, any -> true)
+                .ifPresent(replica -> SoakEnvironment.link(replica).setRoundTrip(plan.roundTrip()));
+        if (plan.has(Circumstance.DISTANT_PRIMARY)) {
+            SoakEnvironment.link(primary).setRoundTrip(plan.roundTrip());
+        }
+        if (plan.has(Circumstance.RECENT_STALL)) {
+            SoakEnvironment.link(primary).stall();
+            SoakEnvironment.sleep(SHORT_STALL);
+            SoakEnvironment.link(primary).resume();
+        }
+    }
+
+    private void beginBackup(SandboxServer replica) {
+        try {
+            backup = replica.connect();
+            try (Statement statement = backup.createStatement()) {
+                statement.execute(Sql.PLAIN_SESSION);
+                if (plan.has(Circumstance.READ_LOCK)) {
+                    statement.execute("FLUSH TABLES WITH READ LOCK");
+                } else if (isMariaDb) {
+                    statement.execute("BACKUP STAGE START");
+                    statement.execute("BACKUP STAGE BLOCK_DDL");
+                } else {
+                    statement.execute("LOCK INSTANCE FOR BACKUP");
+                }
+            }
+        } catch (SQLException e) {
+            throw new IllegalStateException("Cannot take a backup lock on " + replica + ": " + e.getMessage(), e);
+        }
+    }
+
+    /** Drops the connection without waiting for the server, which may hang. */
+    synchronized void endBackup() {
+        if (backup != null) {
+            try {
+                backup.abort(Runnable::run);
+            } catch (SQLException e) {
+                throw new IllegalStateException("Cannot end the backup: " + e.getMessage(), e);
+            }
+            backup = null;
+        }
+    }
+
+    @Override
+    public String toString() {
+        return "primary " + environment.primary().key()
+                + affected.entrySet().stream()
+                        .map(entry ->
+                                ", " + entry.getKey() + " " + entry.getValue().key())
+                        .collect(Collectors.joining());
+    }
+}

@@ -1,0 +1,77 @@
+package io.quorate.soak;
+
+import io.quorate.model.gtid.GtidSet;
+import io.quorate.sandbox.ReplicationLink;
+import io.quorate.sandbox.SandboxServer;
+import java.util.List;
+import java.util.Optional;
+
+/** The primary of another cluster, from which a multi-source replica also replicates. */
+final class SecondSource implements AutoCloseable {
+
+    /** Sorts after the default channel and before the named one, so the soak's own channel comes first or second. */
+    private static final String CHANNEL = "central";
+
+    private static final int DOMAIN = 9;
+
+    private final SandboxServer server;
+    private int writes;
+
+    SecondSource(SandboxServer server) {
+        this.server = server;
+        if (server.distribution().isMariaDb()) {
+            server.execute("SET GLOBAL gtid_domain_id = " + DOMAIN);
+        }
+    }
+
+    void attach(SandboxServer replica) {
+        replica.replication()
+                .follow(
+                        server,
+                        new ReplicationLink(
+                                ReplicationLink.standard().account(),
+                                Optional.empty(),
+                                Optional.empty(),
+                                CHANNEL,
+                                false));
+        requireFeeds(replica);
+    }
+
+    /**
+     * Requires that the channel still has this source and delivers a new transaction. The statement is idempotent
+     * because replicas may apply it more than once.
+     */
+    void requireFeeds(SandboxServer replica) {
+        writes++;
+        String schema = "second" + writes;
+        server.execute("CREATE DATABASE IF NOT EXISTS " + schema);
+        SoakEnvironment.await(
+                replica + " applies a transaction of its second source " + server,
+                () -> replica.queryOne("SELECT 1 FROM information_schema.schemata WHERE schema_name = '" + schema + "'")
+                        .isPresent());
+        List<Channel> channels = Channel.all(replica);
+        SoakEnvironment.require(
+                channels.size() == 2
+                        && channels.stream()
+                                .anyMatch(channel -> channel.name().equals(CHANNEL) && channel.replicatesFrom(server)),
+                "the other channel of " + replica + " was changed: " + channels);
+    }
+
+    void detach(SandboxServer replica) {
+        replica.replication().stop();
+        String keyword = replica.version() >= 80_022 ? "REPLICA" : "SLAVE";
+        replica.execute(
+                replica.distribution().isMariaDb()
+                        ? "RESET SLAVE '" + CHANNEL + "' ALL"
+                        : "RESET " + keyword + " ALL FOR CHANNEL '" + CHANNEL + "'");
+    }
+
+    GtidSet transactions() {
+        return GtidSet.parse(server.replication().position());
+    }
+
+    @Override
+    public void close() {
+        server.close();
+    }
+}

@@ -1,0 +1,55 @@
+package io.quorate.soak;
+
+import io.quorate.sandbox.SandboxException;
+import io.quorate.sandbox.SandboxServer;
+import java.sql.SQLException;
+import java.util.Map;
+import java.util.function.UnaryOperator;
+import java.util.stream.Collectors;
+
+/**
+ * Unusual global variables that every new session inherits. Unlike {@link io.quorate.sandbox.UnusualGlobals}, they set no
+ * timeouts, which would end the soak's own waits and locks.
+ */
+final class SessionDefaults {
+
+    private static final int NO_SUCH_THREAD = 1094;
+
+    private static final Map<String, String> VALUES = Map.of(
+            "autocommit", "0",
+            "completion_type", "'CHAIN'",
+            "sql_mode", "'ANSI,NO_BACKSLASH_ESCAPES,PAD_CHAR_TO_FULL_LENGTH'",
+            "sql_safe_updates", "1",
+            "sql_select_limit", "1",
+            "time_zone", "'+09:00'",
+            "group_concat_max_len", "4");
+
+    private SessionDefaults() {}
+
+    /** Also disconnects the nodes, whose open sessions would keep the old values. */
+    static void set(SandboxServer server) {
+        assign(server, value -> value);
+        Sql.query(server, "SELECT id FROM information_schema.processlist WHERE user = 'quorate'", row -> row.getLong(1))
+                .forEach(session -> kill(server, session));
+    }
+
+    static void reset(SandboxServer server) {
+        assign(server, value -> "DEFAULT");
+    }
+
+    private static void assign(SandboxServer server, UnaryOperator<String> value) {
+        server.execute(VALUES.entrySet().stream()
+                .map(entry -> "GLOBAL " + entry.getKey() + " = " + value.apply(entry.getValue()))
+                .collect(Collectors.joining(", ", "SET ", "")));
+    }
+
+    private static void kill(SandboxServer server, long session) {
+        try {
+            server.execute("KILL " + session);
+        } catch (SandboxException e) {
+            if (!(e.getCause() instanceof SQLException cause && cause.getErrorCode() == NO_SUCH_THREAD)) {
+                throw e;
+            }
+        }
+    }
+}

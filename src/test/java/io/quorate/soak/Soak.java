@@ -1,0 +1,184 @@
+package io.quorate.soak;
+
+import io.quorate.sandbox.LosslessSemiSync;
+import io.quorate.sandbox.Sandbox;
+import io.quorate.sandbox.ServerDistribution;
+import java.time.Duration;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Deque;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
+import java.util.stream.IntStream;
+
+/**
+ * Injects a series of random failures into the same servers and nodes. {@link RoundPlan} derives each round from the
+ * seed and the round number, and {@link SoakRound} runs and checks it.
+ */
+public final class Soak {
+
+    private static final Duration WRITE_INTERVAL = Duration.ofMillis(40);
+    private static final Duration MEASURED_WRITE_INTERVAL = Duration.ofMillis(5);
+
+    private Soak() {}
+
+    /**
+     * The rounds to run.
+     *
+     * @param first the number of the first round, from 1; a seed and a round number reproduce a failure
+     * @param limit after this time no further round begins, and the soak fails
+     * @param scripts rounds to run in turn instead of random ones: each a fault and its circumstances, joined by
+     *     {@code +}
+     */
+    public record Programme(
+            ServerDistribution distribution,
+            Set<Extra> extras,
+            long seed,
+            int first,
+            int count,
+            Duration limit,
+            List<String> scripts) {
+
+        List<RoundPlan> rounds() {
+            return IntStream.range(first, first + count)
+                    .mapToObj(number -> scripts.isEmpty()
+                            ? RoundPlan.draw(seed, number, distribution, extras.contains(Extra.SEMI_SYNC))
+                            : RoundPlan.force(
+                                    seed, number, distribution, scripts.get((number - first) % scripts.size())))
+                    .toList();
+        }
+    }
+
+    /** Options that are off by default. */
+    public enum Extra {
+        /** Every round uses lossless semi-sync. */
+        SEMI_SYNC,
+        /** Replaced and lost servers rejoin without an operator ({@code AutomaticRejoin}). */
+        REJOIN,
+        /** After a failed round, the soak continues on new servers and nodes, and fails at the end. */
+        KEEP_GOING
+    }
+
+    /**
+     * The result of a round that passed.
+     *
+     * @param outage the application's longest time without an acknowledged row
+     * @param lost acknowledged rows that no reachable replica had received
+     * @param beforeFencing rows that a replaced primary without lossless semi-sync acknowledged between waking and being fenced
+     * @param isReplaced whether the fault made another server the primary
+     * @param length of the whole round, with setup and repair
+     * @param phases the name and length of each part of the round
+     */
+    public record Round(
+            int number,
+            String fault,
+            String circumstances,
+            Duration outage,
+            int lost,
+            int beforeFencing,
+            boolean isReplaced,
+            Duration length,
+            List<String> phases) {}
+
+    /**
+     * Runs all rounds.
+     *
+     * @param passed receives each round that passed
+     * @param failed receives the report and timeline of each failed round, with {@link Extra#KEEP_GOING}
+     * @throws AssertionError unless all requested rounds ran and passed
+     */
+    public static void play(Sandbox sandbox, Programme programme, Consumer<Round> passed, Consumer<String> failed) {
+        if (programme.extras().contains(Extra.SEMI_SYNC) && !LosslessSemiSync.isAvailable(programme.distribution())) {
+            throw new IllegalArgumentException(
+                    programme.distribution() + " has no semi-sync plugin here; use MYSQL_8_4");
+        }
+        long end = System.nanoTime() + programme.limit().toNanos();
+        Deque<RoundPlan> remaining = new ArrayDeque<>(programme.rounds());
+        BooleanSupplier hasNext = () -> !remaining.isEmpty() && System.nanoTime() - end < 0;
+        List<Integer> failures = new ArrayList<>();
+        while (hasNext.getAsBoolean()) {
+            try (ServerCertificate certificate = new ServerCertificate();
+                    SoakEnvironment environment = open(sandbox, programme, certificate)) {
+                boolean isUsable = true;
+                while (isUsable && hasNext.getAsBoolean()) {
+                    RoundPlan plan = remaining.remove();
+                    SoakRound round =
+                            new SoakRound(environment, plan, programme.extras().contains(Extra.REJOIN));
+                    try {
+                        passed.accept(round.play());
+                    } catch (AssertionError e) {
+                        failures.add(plan.number());
+                        failed.accept(reportOrThrow(programme, plan, e));
+                    }
+                    isUsable = round.isRepaired();
+                }
+            }
+        }
+        SoakEnvironment.require(
+                remaining.isEmpty() && failures.isEmpty(),
+                "%d of %d rounds passed; failed: %s; not played within %s: %d"
+                        .formatted(
+                                programme.count() - remaining.size() - failures.size(),
+                                programme.count(),
+                                failures,
+                                programme.limit(),
+                                remaining.size()));
+    }
+
+    private static String reportOrThrow(Programme programme, RoundPlan plan, AssertionError failure) {
+        String report = "FAILED round %d of seed %d on %s: %s"
+                .formatted(
+                        plan.number(),
+                        programme.seed(),
+                        programme.distribution().name(),
+                        failure.getMessage());
+        if (!programme.extras().contains(Extra.KEEP_GOING)) {
+            throw new AssertionError(report, failure);
+        }
+        return report;
+    }
+
+    private static SoakEnvironment open(Sandbox sandbox, Programme programme, ServerCertificate certificate) {
+        ServerDistribution distribution = programme.distribution();
+        List<String> options = new ArrayList<>();
+        if (distribution.isMariaDb() || distribution == ServerDistribution.MYSQL_5_7) {
+            options.addAll(certificate.issue());
+        }
+        if (LosslessSemiSync.isAvailable(distribution)) {
+            options.addAll(List.of(LosslessSemiSync.options(distribution)));
+        }
+        Map<String, String> settings = new HashMap<>(credentials(distribution));
+        if (programme.extras().contains(Extra.REJOIN)) {
+            settings.put("AutomaticRejoin", "\"attach\"");
+        }
+        SoakEnvironment environment =
+                SoakEnvironment.open(sandbox, distribution, RoundPlan.REPLICAS, settings, options, WRITE_INTERVAL);
+        environment.application().enableUpdates();
+        return environment;
+    }
+
+    /** MariaDB does not expose the replication password, which a rejoin needs. */
+    private static Map<String, String> credentials(ServerDistribution distribution) {
+        return distribution.isMariaDb()
+                ? Map.of(
+                        "ReplicationCredentialsQuery",
+                        "\"SELECT account AS user, account AS password FROM " + SoakEnvironment.CREDENTIALS + "\"")
+                : Map.of();
+    }
+
+    /** Repeatedly kills a primary with three replicas, to measure failover times. */
+    public static void killPrimaries(
+            Sandbox sandbox, ServerDistribution distribution, int count, Consumer<Round> passed) {
+        try (SoakEnvironment environment = SoakEnvironment.open(
+                sandbox, distribution, 3, credentials(distribution), List.of(), MEASURED_WRITE_INTERVAL)) {
+            for (int number = 1; number <= count; number++) {
+                environment.awaitAllHealthy();
+                passed.accept(new SoakRound(environment, RoundPlan.plain(number, Fault.PRIMARY_KILLED), false).play());
+            }
+        }
+    }
+}

@@ -1,0 +1,317 @@
+package io.quorate.soak;
+
+import io.quorate.model.gtid.GtidSet;
+import io.quorate.sandbox.Sandbox;
+import io.quorate.sandbox.SandboxServer;
+import io.quorate.sandbox.SandboxTopology;
+import io.quorate.sandbox.ServerDistribution;
+import io.quorate.sandbox.StallableLink;
+import io.quorate.sandbox.TopologyCheck;
+import io.quorate.soak.Application.Acknowledgement;
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.locks.LockSupport;
+import java.util.function.BooleanSupplier;
+import java.util.function.Supplier;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A primary and its replicas, all behind links, with a writing application and the Quorate nodes that monitor them.
+ * Injects server faults, and tracks the unreachable servers until {@link Repair} has restored them.
+ */
+final class SoakEnvironment implements AutoCloseable {
+
+    /** Allows for a busy machine. Waits should normally take less than a tenth of this. */
+    static final Duration TIMEOUT = Duration.ofSeconds(60);
+
+    /** A replication account that requires TLS. */
+    static final String TLS_ACCOUNT = "repl_tls";
+
+    /** The table that holds the round's replication account, for {@code ReplicationCredentialsQuery}. */
+    static final String CREDENTIALS = "story.replication";
+
+    private static final int AMBIGUOUS_UPTIME_SECONDS = 4;
+    private static final Duration POLL_INTERVAL = Duration.ofMillis(100);
+    private static final GtidSet NO_GTIDS = GtidSet.parse("");
+
+    private final Sandbox sandbox;
+    private final SandboxTopology servers;
+    private final Application application;
+    private final SoakNodes nodes;
+    private final Set<SandboxServer> faulted = new LinkedHashSet<>();
+    private final Set<SandboxServer> unreachable = ConcurrentHashMap.newKeySet();
+    private final Set<SandboxServer> withLostTransactions = new LinkedHashSet<>();
+    private final Transactions transactions = new Transactions();
+    private volatile SandboxServer primary;
+    private volatile @Nullable SecondSource secondSource;
+    private boolean isBehindProxies;
+
+    /** The GTIDs that each reachable server had received at the time of the latest fault. */
+    private final Map<SandboxServer, GtidSet> received = new HashMap<>();
+
+    private SoakEnvironment(
+            Sandbox sandbox, SandboxTopology servers, Map<String, String> settings, Duration writeInterval) {
+        this.sandbox = sandbox;
+        this.servers = servers;
+        this.primary = servers.primary();
+        Application.prepare(primary);
+        primary.execute(
+                "CREATE USER " + TLS_ACCOUNT + " IDENTIFIED BY '" + TLS_ACCOUNT + "' REQUIRE SSL",
+                "GRANT REPLICATION SLAVE ON *.* TO " + TLS_ACCOUNT,
+                "CREATE TABLE " + CREDENTIALS + " (account VARCHAR(32) PRIMARY KEY)",
+                "INSERT INTO " + CREDENTIALS + " VALUES ('repl')",
+                "GRANT SELECT ON " + CREDENTIALS + " TO quorate");
+        servers.awaitCaughtUp(TIMEOUT);
+        this.nodes = new SoakNodes(List.of(servers.replicas().get(0).key()), settings);
+        this.application = Application.start(servers.servers(), writeInterval);
+    }
+
+    /**
+     * Starts everything, and returns when every node sees all servers as healthy. Each server starts read-only, as the
+     * manual advises, so a returning former primary accepts no writes.
+     *
+     * @param settings additional node settings, with JSON values
+     * @param options additional options for each server
+     */
+    static SoakEnvironment open(
+            Sandbox sandbox,
+            ServerDistribution distribution,
+            int replicas,
+            Map<String, String> settings,
+            List<String> options,
+            Duration writeInterval) {
+        SandboxTopology servers = sandbox.topology(distribution)
+                .with("read-only=ON")
+                .with(options.toArray(String[]::new))
+                .behindLinks()
+                .replicas(replicas)
+                .start();
+        servers.primary().execute("SET GLOBAL read_only = OFF");
+        SoakEnvironment environment = new SoakEnvironment(sandbox, servers, settings, writeInterval);
+        try {
+            environment.awaitAllHealthy();
+        } catch (AssertionError e) {
+            try (environment) {
+                throw new AssertionError(
+                        e.getMessage() + "\n" + environment.nodes.timeline(0) + environment.serverLogs(), e);
+            }
+        }
+        return environment;
+    }
+
+    List<SandboxServer> servers() {
+        return servers.servers();
+    }
+
+    /** The primary as of the last time that the cluster was healthy. */
+    SandboxServer primary() {
+        return primary;
+    }
+
+    List<SandboxServer> replicas() {
+        return servers().stream().filter(server -> server != primary).toList();
+    }
+
+    Application application() {
+        return application;
+    }
+
+    SoakNodes nodes() {
+        return nodes;
+    }
+
+    Transactions transactions() {
+        return transactions;
+    }
+
+    /** Started when a round first needs it. */
+    SecondSource secondSource() {
+        SecondSource source = secondSource;
+        if (source == null) {
+            source = new SecondSource(sandbox.start(primary.distribution()));
+            secondSource = source;
+        }
+        return source;
+    }
+
+    // ---- server faults
+
+    /** See {@link Circumstance#PROXY}. */
+    void setBehindProxies(boolean isEnabled) {
+        isBehindProxies = isEnabled;
+    }
+
+    void kill(SandboxServer server) {
+        server.kill();
+        if (!isBehindProxies) {
+            link(server).cut();
+        }
+        recordFault(server);
+    }
+
+    /** Suspends the server's process. */
+    void hang(SandboxServer server) {
+        server.pause();
+        recordFault(server);
+    }
+
+    /** Closes all connections to the server and refuses new ones. */
+    void cutOff(SandboxServer server) {
+        link(server).cut();
+        recordFault(server);
+    }
+
+    /** Holds back all network traffic of the server. */
+    void stall(SandboxServer server) {
+        link(server).stall();
+        recordFault(server);
+    }
+
+    static StallableLink link(SandboxServer server) {
+        return server.link().orElseThrow();
+    }
+
+    private void recordFault(SandboxServer server) {
+        faulted.add(server);
+        unreachable.add(server);
+        TopologyCheck.of(reachable()).entries().forEach(entry -> received.put(entry.server(), entry.received()));
+    }
+
+    void recordLostTransactions(SandboxServer server) {
+        withLostTransactions.add(server);
+    }
+
+    /** Whether the server restarted without transactions that it had written as the primary. */
+    boolean hasLostTransactions(SandboxServer server) {
+        return withLostTransactions.contains(server);
+    }
+
+    /** Records that the server is reachable again without a repair. */
+    void markReachable(SandboxServer server) {
+        unreachable.remove(server);
+    }
+
+    /** The servers that had a fault, in order, including those that are reachable again. */
+    Set<SandboxServer> faulted() {
+        return faulted;
+    }
+
+    List<SandboxServer> reachable() {
+        return servers().stream()
+                .filter(server -> !unreachable.contains(server))
+                .toList();
+    }
+
+    /** The GTIDs that this server had received at the latest fault of another server. */
+    GtidSet received(SandboxServer server) {
+        return received.getOrDefault(server, NO_GTIDS);
+    }
+
+    /** The end of each server's error log, for the report of a failed round. */
+    String serverLogs() {
+        return servers().stream()
+                .map(server ->
+                        "\n--- " + server + (server.isRunning() ? ", running\n" : ", not running\n") + server.logTail())
+                .collect(Collectors.joining());
+    }
+
+    // ---- waiting
+
+    static void require(boolean condition, String message) {
+        if (!condition) {
+            throw new AssertionError(message);
+        }
+    }
+
+    static void await(String description, BooleanSupplier condition) {
+        require(eventually(condition), "timed out after " + TIMEOUT.toSeconds() + " s waiting until " + description);
+    }
+
+    static boolean eventually(BooleanSupplier condition) {
+        long deadline = System.nanoTime() + TIMEOUT.toNanos();
+        while (!condition.getAsBoolean()) {
+            if (System.nanoTime() - deadline > 0) {
+                return false;
+            }
+            sleep(POLL_INTERVAL);
+        }
+        return true;
+    }
+
+    static void sleep(Duration length) {
+        long end = System.nanoTime() + length.toNanos();
+        for (long left = length.toNanos(); left > 0; left = end - System.nanoTime()) {
+            LockSupport.parkNanos(left);
+        }
+    }
+
+    /** Waits for the first row that is sent after this call and that this server acknowledges. */
+    Acknowledgement awaitWrite(SandboxServer server) {
+        long now = System.nanoTime();
+        Supplier<Optional<Acknowledgement>> next = () -> application.acknowledgedSince(now).stream()
+                .filter(row -> row.server() == server && row.sentAt() - now > 0)
+                .findFirst();
+        await(server + " commits a row", () -> next.get().isPresent());
+        return next.get().orElseThrow();
+    }
+
+    /** Waits until these replicas have applied what the primary has now. */
+    void awaitCaughtUp(List<SandboxServer> replicas) {
+        replicas.forEach(replica -> SandboxTopology.awaitCaughtUp(replica, primary, TIMEOUT.dividedBy(2)));
+    }
+
+    /** Makes the leader probe the primary and then every replica now, instead of at its next poll. */
+    void probeAll() {
+        Stream.concat(Stream.of(primary), replicas().stream())
+                .forEach(server -> await("the leader can probe " + server, () -> nodes.probe(server.key())));
+    }
+
+    /**
+     * Uptime has a resolution of one second, so the nodes would mistake a change made just after a start for a setting
+     * lost in the restart.
+     */
+    void awaitUnambiguousUptime(SandboxServer server) {
+        await("the uptime of " + server + " is unambiguous", () -> uptimeSeconds(server) > AMBIGUOUS_UPTIME_SECONDS);
+        probeAll();
+    }
+
+    private static long uptimeSeconds(SandboxServer server) {
+        return Long.parseLong(
+                server.queryColumn("SHOW GLOBAL STATUS LIKE 'Uptime'", "Value").orElseThrow());
+    }
+
+    void awaitAllHealthy() {
+        await(
+                "every node sees " + primary + " with all its replicas",
+                () -> nodes.allSee(primary.key(), replicas().size()));
+    }
+
+    /** Records the new primary, waits until the leader sees all its replicas, and clears the recorded faults. */
+    void settle(SandboxServer newPrimary) {
+        primary = newPrimary;
+        await("the leader sees " + primary + " with all its replicas", () -> {
+            probeAll();
+            return nodes.leaderSees(primary.key(), replicas().size());
+        });
+        faulted.clear();
+        withLostTransactions.clear();
+        unreachable.clear();
+        received.clear();
+    }
+
+    @Override
+    public void close() {
+        application.close();
+        nodes.close();
+        servers.close();
+        Optional.ofNullable(secondSource).ifPresent(SecondSource::close);
+    }
+}

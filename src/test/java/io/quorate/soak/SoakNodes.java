@@ -1,0 +1,263 @@
+package io.quorate.soak;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.ObjectMapper;
+import io.quorate.cluster.ClusterNode;
+import io.quorate.cluster.LoopbackNetwork;
+import io.quorate.cluster.Network;
+import io.quorate.cluster.NodeGroup;
+import io.quorate.cluster.NodeOptions;
+import io.quorate.cluster.PlainHttp;
+import io.quorate.model.InstanceKey;
+import io.quorate.sandbox.ClientAddress;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import java.util.stream.StreamSupport;
+
+/** The soak's three Quorate nodes, each a separate process, accessed through the HTTP API. */
+final class SoakNodes implements AutoCloseable {
+
+    private static final ObjectMapper JSON = new ObjectMapper();
+    private static final Duration OPERATION_TIMEOUT = Duration.ofSeconds(60);
+    private static final int SIZE = 3;
+    private static final int LOG_LINES = 40;
+
+    private final Network network = new LoopbackNetwork(SIZE);
+    private final NodeGroup group;
+
+    /**
+     * Starts the nodes with default settings plus automatic recovery, which includes making a restarted primary
+     * writable.
+     *
+     * @param settings additional keys, with JSON values
+     */
+    SoakNodes(List<InstanceKey> seeds, Map<String, String> settings) {
+        NodeOptions options = NodeOptions.classes()
+                .with("MySQLTopologyUser", "\"quorate\"")
+                .with("MySQLTopologyPassword", "\"quorate\"")
+                .with("MySQLTopologyBindAddress", "\"" + ClientAddress.forNodes() + "\"")
+                .with("MySQLHostnameResolveMethod", "\"none\"")
+                .with("DiscoverySeeds", list(seeds))
+                .with("RecoverMasterClusterFilters", "[\"*\"]")
+                .with("RecoverIntermediateMasterClusterFilters", "[\"*\"]")
+                .with("RecoverNonWriteableMaster", "true");
+        for (Map.Entry<String, String> setting : settings.entrySet()) {
+            options = options.with(setting.getKey(), setting.getValue());
+        }
+        this.group = NodeGroup.of(network, options);
+        try {
+            group.start();
+        } catch (AssertionError e) {
+            close();
+            throw e;
+        }
+    }
+
+    private static String list(List<InstanceKey> keys) {
+        return keys.stream().map(key -> "\"" + key + "\"").collect(Collectors.joining(", ", "[", "]"));
+    }
+
+    NodeGroup group() {
+        return group;
+    }
+
+    static final class CommandRefusedException extends RuntimeException {
+        private static final long serialVersionUID = 1;
+
+        CommandRefusedException(String message) {
+            super(message);
+        }
+    }
+
+    /** Runs a command on the leader and waits for its result. */
+    JsonNode command(String path) {
+        return command(path, 3);
+    }
+
+    /** Why the leader refused a command; empty if it ran. */
+    Optional<String> refusal(String path) {
+        try {
+            command(path);
+            return Optional.empty();
+        } catch (CommandRefusedException commandRefusedException) {
+            return Optional.of(String.valueOf(commandRefusedException.getMessage()));
+        }
+    }
+
+    /** Status 503 means that nothing was changed, as after an election, and that the client should repeat the request. */
+    private JsonNode command(String path, int attempts) {
+        ClusterNode leader = group.leader();
+        try (PlainHttp http = leader.connect(OPERATION_TIMEOUT)) {
+            PlainHttp.Response response = http.get("/api/" + path);
+            if (response.status() == 503 && attempts > 1) {
+                return command(path, attempts - 1);
+            }
+            JsonNode answer = JSON.readTree(response.body());
+            if (!answer.path("Code").asText().equals("OK")) {
+                throw new CommandRefusedException(
+                        path + ": " + answer.path("Message").asText());
+            }
+            return answer;
+        } catch (IOException e) {
+            throw new UncheckedIOException(path + " at " + leader + ": " + e.getMessage(), e);
+        }
+    }
+
+    /** The node's {@code v2/fleet} document; empty if the node does not answer. */
+    private static Optional<JsonNode> fleet(ClusterNode node) {
+        return read(node, "v2/fleet");
+    }
+
+    private static Optional<JsonNode> read(ClusterNode node, String path) {
+        return node.get("/api/" + path).filter(PlainHttp.Response::isOk).map(response -> {
+            try {
+                return JSON.readTree(response.body());
+            } catch (IOException e) {
+                throw new UncheckedIOException(e);
+            }
+        });
+    }
+
+    /** The leader's {@code v2/fleet} document; empty while there is no leader. */
+    Optional<JsonNode> fleet() {
+        return group.currentLeader().flatMap(SoakNodes::fleet);
+    }
+
+    /**
+     * Whether every node sees this primary as writable, with this many replicating replicas, and none of them
+     * downtimed.
+     */
+    boolean allSee(InstanceKey primary, int replicas) {
+        return group.nodes().stream()
+                .allMatch(node -> fleet(node)
+                        .filter(view -> isHealthy(view, primary, replicas))
+                        .isPresent());
+    }
+
+    /** Like {@link #allSee}, for the leader only. */
+    boolean leaderSees(InstanceKey primary, int replicas) {
+        return fleet().filter(view -> isHealthy(view, primary, replicas)).isPresent();
+    }
+
+    /** Whether the leader has a diagnosis of this server. */
+    boolean isDiagnosed(InstanceKey server) {
+        return fleet().stream()
+                .flatMap(fleet -> all(fleet.path("clusters")))
+                .flatMap(cluster -> all(cluster.path("diagnoses")))
+                .anyMatch(diagnosis -> diagnosis.path("server").asText().equals(server.toString()));
+    }
+
+    boolean isTagged(InstanceKey server, String tag) {
+        return read(group.leader(), "tags/" + path(server)).stream()
+                .flatMap(SoakNodes::all)
+                .anyMatch(entry -> entry.asText().startsWith(tag + "="));
+    }
+
+    boolean areRecoveriesOver() {
+        return fleet().filter(fleet ->
+                        fleet.path("recoveries").findValues("endedAt").stream().noneMatch(JsonNode::isNull))
+                .isPresent();
+    }
+
+    /** Makes the leader probe a server, and returns whether the probe succeeded. */
+    boolean probe(InstanceKey server) {
+        try {
+            command("refresh/" + path(server));
+            return true;
+        } catch (CommandRefusedException failed) {
+            return false;
+        }
+    }
+
+    /** The leader's readiness for this server's cluster; empty if the request fails. */
+    Optional<Prediction> readiness(InstanceKey server) {
+        return read(group.leader(), "v2/clusters/" + server + "/readiness")
+                .map(answer -> new Prediction(answer.path("summary")));
+    }
+
+    static String path(InstanceKey key) {
+        return key.host() + "/" + key.port();
+    }
+
+    private static boolean isHealthy(JsonNode fleet, InstanceKey primary, int replicas) {
+        return all(fleet.path("clusters"))
+                        .filter(cluster -> cluster.path("primary").asText().equals(primary.toString()))
+                        .flatMap(cluster -> all(cluster.path("members")))
+                        .filter(member -> member.path("isReachable").asBoolean())
+                        .filter(member -> member.path("downtime").isNull())
+                        .filter(member -> member.path("key").asText().equals(primary.toString())
+                                ? !member.path("isReadOnly").asBoolean()
+                                : member.path("isReplicating").asBoolean())
+                        .count()
+                == replicas + 1;
+    }
+
+    private static Stream<JsonNode> all(JsonNode array) {
+        return StreamSupport.stream(array.spliterator(), false);
+    }
+
+    /** The most recent recoveries, oldest first. Waits for a leader. */
+    List<JsonNode> recoveries() {
+        List<JsonNode> all = new ArrayList<>();
+        List<JsonNode> answers = new ArrayList<>();
+        group.await("the leader tells of recoveries", () -> {
+            fleet().ifPresent(answers::add);
+            return !answers.isEmpty();
+        });
+        answers.get(0).path("recoveries").forEach(all::add);
+        all.sort((a, b) -> Long.compare(a.path("id").asLong(), b.path("id").asLong()));
+        return all;
+    }
+
+    /** The recoveries after this ID with their steps, the diagnoses, and the end of each node's log. */
+    String timeline(long afterRecovery) {
+        return recoveries().stream()
+                        .filter(recovery -> recovery.path("id").asLong() > afterRecovery)
+                        .map(SoakNodes::describe)
+                        .collect(Collectors.joining("\n"))
+                + "\ndiagnoses: "
+                + fleet().map(view -> view.findValues("diagnoses")).orElse(List.of()) + "\n"
+                + group.nodes().stream().map(SoakNodes::logTail).collect(Collectors.joining("\n"));
+    }
+
+    /** Without the steps of recoveries, which the timeline already has. */
+    private static String logTail(ClusterNode node) {
+        List<String> lines = node.logOutput()
+                .lines()
+                .filter(line -> !line.contains("INFO  StepJournal"))
+                .toList();
+        return "--- " + node + ", " + node.state() + "\n"
+                + String.join("\n", lines.subList(Math.max(0, lines.size() - LOG_LINES), lines.size()));
+    }
+
+    private static String describe(JsonNode recovery) {
+        String head = "recovery %s of %s (%s) on %s, successor %s, successful %s, errors %s"
+                .formatted(
+                        recovery.path("id"),
+                        recovery.path("failed").asText(),
+                        recovery.path("analysis").asText(),
+                        recovery.path("node").asText(),
+                        recovery.path("successor").asText(),
+                        recovery.path("isSuccessful"),
+                        recovery.path("errors"));
+        return all(recovery.path("steps"))
+                .map(step -> "  %6d ms  %s"
+                        .formatted(
+                                step.path("millis").asLong(),
+                                step.path("message").asText()))
+                .collect(Collectors.joining("\n", head + "\n", ""));
+    }
+
+    @Override
+    public void close() {
+        group.close();
+        network.close();
+    }
+}

@@ -1,0 +1,433 @@
+package io.quorate.soak;
+
+import static io.quorate.soak.SoakEnvironment.require;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import io.quorate.model.gtid.GtidSet;
+import io.quorate.sandbox.LosslessSemiSync;
+import io.quorate.sandbox.SandboxServer;
+import io.quorate.sandbox.TopologyCheck;
+import io.quorate.soak.Application.Acknowledgement;
+import io.quorate.soak.Soak.Round;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.Random;
+import java.util.Set;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/**
+ * One round: one or two takeovers, the fault, the repair with its rejoins, and a last takeover. Table contents are compared
+ * after each of them.
+ */
+final class SoakRound {
+
+    /** How long to observe a cluster in which no failover is expected. */
+    private static final Duration OBSERVATION_PERIOD = Duration.ofSeconds(2);
+
+    /** The observation period while the nodes cannot reach the primary. Longer than they wait for a stalled primary. */
+    private static final Duration UNREACHABLE_OBSERVATION_PERIOD = Duration.ofSeconds(11);
+
+    /** The default of {@code InstancePollSeconds}. */
+    private static final Duration POLL_INTERVAL = Duration.ofSeconds(5);
+
+    private final SoakEnvironment environment;
+    private final RoundPlan plan;
+    private final RoundSetup setup;
+    private final boolean isRejoinAutomatic;
+    private final long started = System.nanoTime();
+    private final long lastRecoveryBeforeRound;
+    private final List<String> phases = new ArrayList<>();
+    private final List<SandboxServer> primaries = new ArrayList<>();
+    private Optional<Prediction> readiness = Optional.empty();
+    private boolean isRepaired;
+    private long phaseStarted = started;
+
+    /** The primary at the time of the fault. */
+    private SandboxServer oldPrimary;
+
+    /** When the takeovers before the fault ended, as a {@link System#nanoTime()} value. */
+    private long takeoversEndedAt = started;
+
+    private long lastCheckedRecovery;
+
+    SoakRound(SoakEnvironment environment, RoundPlan plan, boolean isRejoinAutomatic) {
+        this.environment = environment;
+        this.plan = plan;
+        this.setup = new RoundSetup(environment, plan);
+        this.oldPrimary = environment.primary();
+        this.isRejoinAutomatic = isRejoinAutomatic;
+        this.lastRecoveryBeforeRound = lastRecovery();
+        this.lastCheckedRecovery = lastRecoveryBeforeRound;
+    }
+
+    /** @throws AssertionError with the timeline if a check fails */
+    Round play() {
+        try {
+            takeOverBeforeTheFault();
+            setup.beforeFault();
+            Prediction prediction = askReadiness();
+            endPhase("circumstances");
+            return injectAndCheck(prediction);
+        } catch (RuntimeException | AssertionError e) {
+            throw new AssertionError(
+                    "%s%s: %s%nat %s, after %s; %s; struck %s%nreadiness: %s%nlast errors of the application: %s%n%s"
+                            .formatted(
+                                    plan.fault(),
+                                    plan.describeCircumstances(),
+                                    e.getMessage(),
+                                    Instant.now(),
+                                    phases,
+                                    setup,
+                                    environment.faulted(),
+                                    readiness.map(Prediction::summary),
+                                    environment.application().refusals(),
+                                    environment.nodes().timeline(lastRecoveryBeforeRound) + environment.serverLogs()),
+                    e);
+        } finally {
+            setup.endBackup();
+        }
+    }
+
+    /** Whether another round can be played on the same servers. */
+    boolean isRepaired() {
+        return isRepaired;
+    }
+
+    private void endPhase(String name) {
+        long now = System.nanoTime();
+        phases.add(name + " " + Duration.ofNanos(now - phaseStarted).toMillis() + " ms");
+        phaseStarted = now;
+    }
+
+    private void takeOverBeforeTheFault() {
+        if (plan.takeoverTarget().isEmpty()) {
+            environment.setBehindProxies(plan.has(Circumstance.PROXY));
+            return;
+        }
+        SandboxServer first = environment.primary();
+        SandboxServer target = environment.replicas().get(plan.takeoverTarget().getAsInt());
+        setup.beforeTakeovers(target);
+        endPhase("setup");
+        if (plan.has(Circumstance.TAKEOVER_AND_BACK)) {
+            takeOver(target);
+            target = first;
+        }
+        setup.beforeDemotion();
+        takeOver(target);
+        oldPrimary = target;
+        takeoversEndedAt = System.nanoTime();
+    }
+
+    /** Returns the role to the primary that failed, if any. A server with reset logs stays a replica, to be rebuilt. */
+    private void takeOverAfterTheRepair() {
+        if (plan.takeoverTarget().isPresent()) {
+            List<SandboxServer> targets = environment.replicas().stream()
+                    .filter(server -> !setup.has(server, Circumstance.RESET_BINARY_LOGS))
+                    .toList();
+            takeOver(targets.contains(oldPrimary) ? oldPrimary : targets.get(plan.number() % targets.size()));
+            setup.undo();
+        }
+        // A small table keeps later comparisons and copies cheap.
+        environment
+                .primary()
+                .execute("DELETE FROM " + Application.TABLE + " WHERE id < "
+                        + environment.awaitWrite(environment.primary()).row());
+    }
+
+    private void takeOver(SandboxServer target) {
+        Takeover.play(environment, setup, target);
+        List<JsonNode> since = recoveriesSince(lastCheckedRecovery);
+        require(since.size() == 1, "the takeover was not the only recovery");
+        require(since.get(0).path("isSuccessful").asBoolean(), "the takeover is not recorded as successful");
+        lastCheckedRecovery = since.get(0).path("id").asLong();
+        endPhase("takeover");
+    }
+
+    /**
+     * Every round leaves a complete replica to promote, so the cluster must be ready while its replicas are connected.
+     */
+    private Prediction askReadiness() {
+        environment.awaitWrite(oldPrimary);
+        if (plan.fault().changesLeader() || plan.has(Circumstance.EXHAUSTED_RETRIES)) {
+            SoakEnvironment.sleep(POLL_INTERVAL);
+            environment.awaitAllHealthy();
+        }
+        SoakEnvironment.await("the cluster is ready", () -> {
+            environment.probeAll();
+            readiness = environment.nodes().readiness(oldPrimary.key());
+            return readiness
+                    .filter(given -> given.isReady() || plan.has(Circumstance.STALE_IO_ERRORS))
+                    .isPresent();
+        });
+        Optional<String> repaired = setup.replica(Circumstance.PERSISTED_SETTINGS)
+                .filter(server -> plan.has(Circumstance.LOSSLESS_SEMI_SYNC))
+                .map(server -> server.key().toString());
+        for (JsonNode recovery : recoveriesSince(lastCheckedRecovery)) {
+            require(repaired.equals(Optional.of(recovery.path("failed").asText())), "a recovery ran before the fault");
+            lastCheckedRecovery = recovery.path("id").asLong();
+        }
+        Prediction prediction = readiness.orElseThrow();
+        environment
+                .replicas()
+                .forEach(replica -> require(
+                        setup.isPromotable(replica) || !prediction.listsAsSuccessor(replica),
+                        "readiness names " + replica + ", which must not be promoted"));
+        return prediction;
+    }
+
+    private Round injectAndCheck(Prediction prediction) {
+        long faultAt = System.nanoTime();
+        SandboxServer primary;
+        boolean wasUnlocked;
+        try (BackupLockMonitor backup = new BackupLockMonitor(environment, setup, plan.acknowledgements())) {
+            Runnable fault = () -> plan.fault().inject(environment, new Random(plan.faultSeed()));
+            if (plan.has(Circumstance.EXHAUSTED_RETRIES)) {
+                Retries.exhaust(environment, setup.link().channel(), fault);
+            } else {
+                fault.run();
+            }
+            primary = plan.expectedOutcome() == Fault.ExpectedOutcome.SUCCESSOR
+                    ? awaitSuccessor(faultAt)
+                    : watchPrimary(faultAt);
+            wasUnlocked = backup.wasUnlockedEarly(primary);
+        }
+        if (primary == oldPrimary) {
+            reconnectAfterRestart();
+        } else {
+            // The old primary fails first. A replica that fails later may have been promoted by then.
+            primaries.addAll(environment.faulted());
+        }
+        primaries.add(primary);
+        boolean isPredictable = primary != oldPrimary && environment.faulted().size() == 1 && !wasUnlocked;
+        List<SandboxServer> replicas = awaitReplicas(primary, prediction);
+        SoakEnvironment.await("all recoveries end", environment.nodes()::areRecoveriesOver);
+        DataChecks.requireEqualTables(
+                environment,
+                primary,
+                replicas.stream().filter(server -> !setup.isIncomplete(server)).toList());
+        checkRole(primary, replicas);
+        int lost = checkLoss(primary, replicas, prediction);
+        DataChecks.requireNone(secondWriterRows(), "rows were acknowledged by a second server");
+        Duration outage = environment.application().longestGap(faultAt);
+        endPhase("fault");
+        int beforeFencing = repair(primary);
+        endPhase("repair");
+        takeOverAfterTheRepair();
+        isRepaired = true;
+        require(
+                !isPredictable || prediction.listsAsSuccessor(primary),
+                primary + " was promoted, but readiness named another successor");
+        return new Round(
+                plan.number(),
+                plan.fault().name(),
+                plan.describeCircumstances(),
+                outage,
+                lost,
+                beforeFencing,
+                primary != oldPrimary,
+                Duration.ofNanos(System.nanoTime() - started),
+                List.copyOf(phases));
+    }
+
+    private SandboxServer awaitSuccessor(long faultAt) {
+        SoakEnvironment.await("another server takes the application's rows", () -> {
+            if (environment.faulted().size() > 1) {
+                acknowledgeIfTheSuccessorFailed();
+            }
+            return successor(faultAt).isPresent();
+        });
+        return successor(faultAt).orElseThrow();
+    }
+
+    private SandboxServer watchPrimary(long faultAt) {
+        SoakEnvironment.sleep(
+                plan.fault() == Fault.PRIMARY_OUT_OF_OUR_SIGHT ? UNREACHABLE_OBSERVATION_PERIOD : OBSERVATION_PERIOD);
+        SoakEnvironment.await(
+                "no recovery runs",
+                () -> successor(faultAt).isPresent() || environment.nodes().areRecoveriesOver());
+        if (environment.reachable().stream().allMatch(server -> server == oldPrimary || server.isSeenReadOnly())) {
+            environment.markReachable(oldPrimary);
+            return oldPrimary;
+        }
+        require(
+                plan.expectedOutcome() == Fault.ExpectedOutcome.EITHER,
+                "the healthy primary " + oldPrimary + " was replaced");
+        return awaitSuccessor(faultAt);
+    }
+
+    /** After a planned restart of their source, replicas wait for a minute whatever the nodes do. */
+    private void reconnectAfterRestart() {
+        if (plan.has(Circumstance.STALE_IO_ERRORS)) {
+            environment.replicas().stream()
+                    .filter(replica -> Channel.all(replica).stream()
+                            .anyMatch(channel -> channel.ioThread().equals("Connecting")))
+                    .forEach(replica -> replica.replication().reconnect());
+        }
+    }
+
+    /** A new primary is not failed over until an operator acknowledges its promotion. */
+    private void acknowledgeIfTheSuccessorFailed() {
+        List<JsonNode> recoveries = environment.nodes().recoveries();
+        if (recoveries.isEmpty()) {
+            return;
+        }
+        JsonNode last = recoveries.get(recoveries.size() - 1);
+        boolean isFaulted = environment.faulted().stream()
+                .anyMatch(server ->
+                        server.key().toString().equals(last.path("successor").asText()));
+        if (isFaulted
+                && !last.path("endedAt").isNull()
+                && !last.path("isAcknowledged").asBoolean()) {
+            environment.nodes().command("ack-all-recoveries?comment=its%20successor%20died,%20too");
+        }
+    }
+
+    private Optional<SandboxServer> successor(long faultAt) {
+        return environment.reachable().stream()
+                .filter(server ->
+                        server != oldPrimary && environment.application().isServedBy(server, faultAt))
+                .findFirst();
+    }
+
+    /**
+     * Every reachable replica must replicate from the primary. The exception is a non-donor that is ahead, if readiness
+     * predicted that loss.
+     */
+    private List<SandboxServer> awaitReplicas(SandboxServer primary, Prediction prediction) {
+        List<SandboxServer> servers = new ArrayList<>(environment.reachable());
+        servers.removeIf(server -> !setup.isPromotable(server)
+                && prediction.excludesFilteredReplicas()
+                && !missingOn(
+                                primary,
+                                TopologyCheck.of(List.of(server)).received().union(environment.received(server)))
+                        .isEmpty());
+        // TopologyCheck reads only the first channel; checkRole covers the multi-source replica.
+        List<SandboxServer> singleSource =
+                servers.stream().filter(server -> !setup.isMultiSource(server)).toList();
+        List<String> problems = new ArrayList<>();
+        SoakEnvironment.eventually(() -> {
+            problems.clear();
+            problems.addAll(TopologyCheck.of(singleSource).problems(setup.foreignTransactions()));
+            return problems.isEmpty();
+        });
+        require(problems.isEmpty(), String.join("; ", problems));
+        servers.remove(primary);
+        return servers;
+    }
+
+    private String missingOn(SandboxServer primary, GtidSet received) {
+        return environment
+                .transactions()
+                .missingOn(
+                        primary, received.subtract(setup.foreignTransactions()).toLine());
+    }
+
+    private void checkRole(SandboxServer primary, List<SandboxServer> replicas) {
+        require(setup.isPromotable(primary), "the incomplete or multi-source replica " + primary + " was promoted");
+        for (SandboxServer replica : replicas) {
+            setup.requireFollows(replica, primary);
+            SoakEnvironment.await(
+                    "replica_net_timeout is 60 again on " + replica,
+                    () -> replica.queryOne("SELECT @@slave_net_timeout").equals(Optional.of("60")));
+        }
+        if (plan.acknowledgements() > 0) {
+            SoakEnvironment.await(
+                    "semi-sync is enabled on the primary " + primary, () -> LosslessSemiSync.isSourceEnabled(primary));
+        }
+    }
+
+    /** Returns the number of lost rows: acknowledged, but received by no reachable replica. */
+    private int checkLoss(SandboxServer primary, List<SandboxServer> replicas, Prediction prediction) {
+        Stream.concat(Stream.of(primary), replicas.stream()).forEach(server -> {
+            String missing = missingOn(primary, environment.received(server));
+            require(missing.isEmpty(), primary + " lacks what " + server + " had received: " + missing);
+        });
+        List<Acknowledgement> lost =
+                Application.missing(environment.application().acknowledgedSince(takeoversEndedAt), primary);
+        DataChecks.requireNone(
+                lost.stream()
+                        .filter(row -> row.server() == primary
+                                || !environment.faulted().contains(row.server()))
+                        .toList(),
+                "rows of a healthy server are lost");
+        int failed = environment.faulted().size();
+        if (plan.acknowledgements() >= failed || (prediction.promisesNoLoss() && failed == 1)) {
+            DataChecks.requireNone(lost, "acknowledged rows are lost in spite of semi-sync or readiness");
+        }
+        return lost.size();
+    }
+
+    private List<Acknowledgement> secondWriterRows() {
+        return DataChecks.byReplacedPrimaries(environment.application().acknowledgedSince(takeoversEndedAt), primaries);
+    }
+
+    /**
+     * Without lossless semi-sync, a primary that resumes can commit until a node fences it.
+     *
+     * @return how many rows the former primary acknowledged in that time
+     */
+    private int repair(SandboxServer primary) {
+        Set<SandboxServer> faulted = Set.copyOf(environment.faulted());
+        List<SandboxServer> resuming = plan.has(Circumstance.LOSSLESS_SEMI_SYNC)
+                ? List.of()
+                : faulted.stream().filter(SandboxServer::isRunning).toList();
+        Repair repair = new Repair(environment, setup, primary, isRejoinAutomatic);
+        repair.revive();
+        long fencedAt = System.nanoTime();
+        if (plan.acknowledgements() > 0) {
+            environment.awaitUnambiguousUptime(primary);
+            LosslessSemiSync.setSourceEnabled(primary, false);
+        }
+        repair.restoreTopology();
+        DataChecks.requireEqualTables(environment, primary, environment.replicas());
+        checkRecoveries(faulted);
+        List<Acknowledgement> stray = secondWriterRows();
+        DataChecks.requireNone(
+                stray.stream()
+                        .filter(row -> !resuming.contains(row.server()) || row.sentAt() - fencedAt > 0)
+                        .toList(),
+                "rows were acknowledged by a former primary");
+        if (plan.has(Circumstance.LOSSLESS_SEMI_SYNC) && plan.acknowledgements() >= faulted.size()) {
+            DataChecks.requireNone(
+                    Application.missing(environment.application().acknowledgedSince(takeoversEndedAt), primary),
+                    "rows acknowledged on waking are lost");
+        }
+        lastCheckedRecovery = lastRecovery();
+        return stray.size();
+    }
+
+    private List<JsonNode> recoveriesSince(long id) {
+        return environment.nodes().recoveries().stream()
+                .filter(recovery -> recovery.path("id").asLong() > id)
+                .toList();
+    }
+
+    private long lastRecovery() {
+        return environment.nodes().recoveries().stream()
+                .mapToLong(recovery -> recovery.path("id").asLong())
+                .max()
+                .orElse(0);
+    }
+
+    /** Only a failed server may have been recovered, and replaced only once. */
+    private void checkRecoveries(Set<SandboxServer> faulted) {
+        List<JsonNode> since = recoveriesSince(lastCheckedRecovery);
+        String needless = since.stream()
+                .map(recovery -> recovery.path("failed").asText())
+                .filter(failed -> faulted.stream()
+                        .noneMatch(server -> server.key().toString().equals(failed)))
+                .collect(Collectors.joining(", "));
+        require(needless.isEmpty(), "healthy servers were recovered: " + needless);
+        long replaced = since.stream()
+                .filter(recovery -> !recovery.path("successor").asText("").isEmpty()
+                        && recovery.path("failed")
+                                .asText()
+                                .equals(oldPrimary.key().toString()))
+                .count();
+        require(replaced <= 1, oldPrimary + " was replaced " + replaced + " times");
+    }
+}

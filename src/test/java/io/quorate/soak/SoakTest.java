@@ -1,0 +1,78 @@
+package io.quorate.soak;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.quorate.sandbox.ServerDistribution;
+import io.quorate.sandbox.TestServers;
+import io.quorate.soak.Soak.Programme;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.Set;
+import org.junit.jupiter.api.Test;
+
+class SoakTest {
+
+    private static Programme programme(long seed, int first, int count) {
+        return new Programme(ServerDistribution.MYSQL_8_4, Set.of(), seed, first, count, Duration.ZERO, List.of());
+    }
+
+    @Test
+    void aRoundDependsOnlyOnItsSeedAndNumber() {
+        assertThat(programme(7, 31, 10).rounds())
+                .isEqualTo(programme(7, 1, 40).rounds().subList(30, 40))
+                .isNotEqualTo(programme(8, 31, 10).rounds());
+    }
+
+    @Test
+    void everyFaultComesOnceBeforeAnyRepeats() {
+        assertThat(programme(7, 1, Fault.values().length).rounds())
+                .extracting(RoundPlan::fault)
+                .containsExactlyInAnyOrder(Fault.values());
+    }
+
+    @Test
+    void theFixedSetIncludesEveryCircumstance() {
+        assertThat(SoakIT.programmes().stream()
+                        .flatMap(programme -> programme.rounds().stream())
+                        .flatMap(round -> round.circumstances().keySet().stream()))
+                .contains(Circumstance.values());
+    }
+
+    @Test
+    void theScriptOfADrawnRoundReplaysIt() {
+        for (RoundPlan drawn : programme(7, 1, 60).rounds()) {
+            String script = (drawn.fault() + drawn.describeCircumstances()).split(" ")[0];
+            assertThat(RoundPlan.force(7, drawn.number(), ServerDistribution.MYSQL_8_4, script))
+                    .isEqualTo(drawn);
+        }
+    }
+
+    @Test
+    void aScriptThatCannotBePlayedIsRefused() {
+        assertThatThrownBy(() -> RoundPlan.force(7, 1, ServerDistribution.MYSQL_8_4, "PRIMARY_KILLED+SEVERAL_DOMAINS"))
+                .isInstanceOf(IllegalArgumentException.class)
+                .hasMessageContaining("[SEVERAL_DOMAINS]");
+        assertThatThrownBy(() -> RoundPlan.force(7, 1, ServerDistribution.MYSQL_8_4, "TLS"))
+                .isInstanceOf(IllegalArgumentException.class)
+                .hasMessageContaining("PRIMARY_KILLED");
+    }
+
+    @Test
+    void aSoakThatRunsOutOfTimeFails() {
+        assertThatThrownBy(() -> Soak.play(TestServers.sandbox(), programme(7, 1, 3), round -> {}, failure -> {}))
+                .isInstanceOf(AssertionError.class)
+                .hasMessageContaining("0 of 3");
+    }
+
+    @Test
+    void everyFaultAndCircumstanceIsDocumented() throws IOException {
+        String page = Files.readString(Path.of("docs/internals/soak.md"));
+        assertThat(Circumstance.values())
+                .allSatisfy(constant -> assertThat(page).contains("`" + constant + "`"));
+        assertThat(Fault.values()).allSatisfy(constant -> assertThat(page).contains("`" + constant + "`"));
+    }
+}
