@@ -340,7 +340,7 @@ final class FinalStateChecks implements SimRaft.Listener {
         }
     }
 
-    /** Quorate notices only the loss of transactions that a restarted primary wrote itself. */
+    /** No diagnosis detects that a restarted primary has lost transactions that it did not write itself. */
     private boolean hasLostInheritedWrite(SimServer primary, Write write) {
         long promotedAt = simulation.recoveries().stream()
                 .filter(recovery -> recovery.kind().replacesPrimary()

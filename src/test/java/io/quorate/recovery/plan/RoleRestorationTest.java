@@ -71,6 +71,30 @@ class RoleRestorationTest {
     }
 
     @Test
+    void aPrimaryThatLostWritesOfItsPredecessorStaysReadOnly() {
+        String predecessor = "3e11fa47-71ca-11e1-9e33-c80aa9429562";
+        String primary = "db1 read-only gtid=" + predecessor + ":1-995\n";
+
+        assertThat(steps(primary + "+ db2 gtid=" + predecessor + ":1-1000")).isEmpty();
+        assertThat(steps(primary + "+ db2 gtid=" + predecessor + ":1-990 retrieved=" + predecessor + ":991-1000"))
+                .isEmpty();
+        assertThat(steps("db1 mariadb read-only gtid=0-77-995\n+ db2 mariadb gtid=0-77-1000"))
+                .isEmpty();
+    }
+
+    @Test
+    void errantTransactionsOfAReplicaDoNotKeepThePrimaryReadOnly() {
+        String stranger = "3e11fa47-71ca-11e1-9e33-c80aa9429562";
+
+        assertThat(steps("db1 read-only gtid=1-1000\n+ db2 gtid=1-1000," + stranger + ":1-3"))
+                .hasSize(1);
+        assertThat(steps("db1 read-only gtid=1-1000,db2:1-5\n+ db2 gtid=1-1000,db2:1-6"))
+                .hasSize(1);
+        assertThat(steps("db1 mariadb read-only gtid=0-1-1000\n+ db2 mariadb gtid=0-2-1001"))
+                .hasSize(1);
+    }
+
+    @Test
     void restoresSemiSyncOnAWritablePrimaryOnlyIfAReplicaCanAcknowledge() {
         assertThat(steps(RESTARTED + "\n+ db2 semi-sync-replica"))
                 .contains(new Step.SetSemiSync(DB1, Step.SetSemiSync.Side.SOURCE, true));

@@ -2,6 +2,7 @@ package io.quorate.recovery.plan.adjustment;
 
 import io.quorate.model.Instance;
 import io.quorate.model.InstanceKey;
+import io.quorate.model.LostTransactions;
 import io.quorate.model.Member;
 import io.quorate.model.Plurals;
 import io.quorate.model.PrimaryRole;
@@ -10,6 +11,7 @@ import io.quorate.model.SemiSyncSettings;
 import io.quorate.model.Topology;
 import io.quorate.model.gtid.GtidSet;
 import io.quorate.model.gtid.MariaDbGtidSet;
+import io.quorate.model.gtid.OracleGtidSet;
 import io.quorate.operations.plan.PlanContext;
 import io.quorate.operations.plan.PlanningResult;
 import io.quorate.operations.plan.PlanningResult.Refusal;
@@ -17,6 +19,7 @@ import io.quorate.operations.plan.RefusalCode;
 import io.quorate.operations.plan.server.SwitchReadOnly;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
@@ -74,6 +77,14 @@ public record WritabilityAdjustment(InstanceKey key) implements Adjustment {
                     return refused(key + " has lost transactions of its own that " + replica.key()
                             + " received, and would reuse their GTIDs; replace it with force-master-failover");
                 }
+                Optional<GtidSet> inherited = replica.instance()
+                        .filter(other -> replica.observation().otherChannels().isEmpty())
+                        .flatMap(other -> missingInheritedWrites(other, instance));
+                if (inherited.isPresent()) {
+                    return refused(key + " lacks transactions of an earlier primary that " + replica.key() + " holds: "
+                            + inherited.get().toLine() + ". Replace it with force-master-failover, or run"
+                            + " set-writeable if those transactions are errant");
+                }
             }
         }
         return planContext.topology().roots().stream()
@@ -93,6 +104,29 @@ public record WritabilityAdjustment(InstanceKey key) implements Adjustment {
                         .flatMap(Optional::stream)
                         .map(held -> writtenBy(primary, held))
                         .anyMatch(own -> !own.isEmpty() && !executed.get().contains(own));
+    }
+
+    /**
+     * The replica's transactions that continue a history which the primary has only in part, as when a new primary
+     * restarts without its predecessor's last commits. What the replica wrote itself counts as errant instead.
+     */
+    private static Optional<GtidSet> missingInheritedWrites(Instance replica, Instance primary) {
+        GtidSet executed = primary.gtid().executed().orElse(null);
+        GtidSet held = LostTransactions.received(replica).orElse(null);
+        GtidSet missing = OracleGtidSet.empty();
+        if (executed instanceof OracleGtidSet known && held instanceof OracleGtidSet all) {
+            missing = all.onlyUuids(Set.copyOf(known.sourceUuids()))
+                    .subtract(known)
+                    .subtract(writtenBy(replica, all));
+        } else if (executed instanceof MariaDbGtidSet known && held instanceof MariaDbGtidSet all) {
+            missing = MariaDbGtidSet.of(all.lastGtids().stream()
+                    .filter(gtid -> gtid.server() != replica.serverId())
+                    .filter(gtid -> known.last(gtid.domain())
+                            .filter(last -> last.sequence() < gtid.sequence())
+                            .isPresent())
+                    .toList());
+        }
+        return Optional.of(missing).filter(set -> !set.isEmpty());
     }
 
     private static GtidSet writtenBy(Instance server, GtidSet transactions) {
