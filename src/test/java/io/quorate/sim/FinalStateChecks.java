@@ -278,7 +278,9 @@ final class FinalStateChecks implements SimRaft.Listener {
         }
         Set<Long> expected = clientWrites(primary);
         for (SimServer server : reachable()) {
-            if (follows(server, primary) && !tagsOf(server).containsKey("incomplete-data")) {
+            boolean isLossyCoPrimary = primary.source().equals(Optional.of(server.key()))
+                    && simulation.faults().hasLostData(server);
+            if (follows(server, primary) && !tagsOf(server).containsKey("incomplete-data") && !isLossyCoPrimary) {
                 Set<Long> actual = clientWrites(server);
                 // A commit that still waits for semi-sync is not in the primary's table yet.
                 if (!actual.containsAll(expected)

@@ -72,7 +72,7 @@ public enum Invariant {
 
     /**
      * A server that replicates from the primary ends with the same rows, apart from an administrator's own writes. Excepted: a
-     * server tagged {@code incomplete-data}, and any server after a primary restarted writable without its last transactions.
+     * server tagged {@code incomplete-data}, a co-primary that lost transactions, and any server after a primary restarted writable without its last transactions.
      * A replica whose source lost its last transactions may still have those rows.
      */
     TABLES_AGREE

@@ -3,6 +3,7 @@ package io.quorate.recovery.plan.gate;
 import io.quorate.model.FailureSummary;
 import io.quorate.model.InstanceKey;
 import io.quorate.model.Member;
+import io.quorate.model.Observation;
 import io.quorate.model.RecoveryKind;
 import io.quorate.model.RecoveryRecord;
 import io.quorate.model.ServerStatus;
@@ -253,6 +254,14 @@ public final class RecoveryGate {
                     "quorate-client rejoin " + ShellWord.of(failure.key()) + ", or quorate-client release-fence "
                             + ShellWord.of(failure.key()));
         }
+        if (status.filter(this::isDemotedForAPrimaryElsewhere).isPresent()) {
+            return Check.fail(
+                    Gate.REPLACED,
+                    failure.key() + " was demoted; the primary is "
+                            + status.get().primary(),
+                    "",
+                    "make it a replica: quorate-client rejoin " + ShellWord.of(failure.key()));
+        }
         boolean isPrimaryAgain =
                 status.filter(known -> known.primary().equals(known.key())).isPresent();
         Optional<RecoveryRecord> last = gateState.recoveries().stream()
@@ -267,6 +276,26 @@ public final class RecoveryGate {
                         "",
                         "make it a replica: quorate-client rejoin " + ShellWord.of(failure.key())))
                 .orElseGet(() -> Check.pass(Gate.REPLACED, "it has not been replaced", ""));
+    }
+
+    /**
+     * Whether a takeover demoted the failed server but could not attach it to the new primary. Such a server looks like
+     * the primary of the replicas that stayed below it. If it has been writable since, an operator has put it back into
+     * service.
+     */
+    private boolean isDemotedForAPrimaryElsewhere(ServerStatus status) {
+        boolean wasWritableSince = failedMember()
+                .map(Member::observation)
+                .filter(seen -> seen.lastSeen().filter(status.since()::isBefore).isPresent())
+                .flatMap(Observation::instance)
+                .filter(server -> !server.isReadOnly())
+                .isPresent();
+        return kind.kind() == RecoveryKind.PRIMARY
+                && status.state() == ServerStatus.State.LOST
+                && status.role() == ServerStatus.Role.PRIMARY
+                && status.isLeftBehind()
+                && topology.member(status.primary()).isEmpty()
+                && !wasWritableSince;
     }
 
     private Check checkEarlierRecovery() {

@@ -83,6 +83,16 @@ final class PlannedTakeover implements Procedure {
     }
 
     @Override
+    public Optional<RecoveryRecord.Result> refusal() {
+        return preflight
+                .interveningRecovery(plan.primary())
+                .map(other -> failed("nothing was changed: recovery " + other.id() + " of "
+                        + other.failure().key()
+                        + " ran while the takeover was being checked; look at the topology, and repeat the takeover if"
+                        + " it is still needed"));
+    }
+
+    @Override
     public List<HookPoint> preHooks() {
         return List.of(HookPoint.PRE_GRACEFUL_TAKEOVER, HookPoint.PRE_FAILOVER);
     }

@@ -26,6 +26,7 @@ import io.quorate.recovery.plan.takeover.TakeoverRequest;
 import io.quorate.recovery.plan.takeover.TakeoverResult;
 import io.quorate.recovery.run.RecoveryContext;
 import io.quorate.recovery.run.RecoveryServices;
+import io.quorate.statemachine.RecoveryHistory;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -58,11 +59,15 @@ final class TakeoverPreflight {
     private final TakeoverPolicy policy;
     private final ServerConnections connections;
 
+    /** The recovery history from before the first probe. */
+    private final RecoveryHistory historyAtStart;
+
     /** The caller closes the connections. */
     TakeoverPreflight(RecoveryServices services, TakeoverPolicy policy, ServerConnections connections) {
         this.services = services;
         this.policy = policy;
         this.connections = connections;
+        this.historyAtStart = services.log().state().recoveries();
     }
 
     /** The plan or the obstacles, and the topology in which they were found. */
@@ -101,6 +106,20 @@ final class TakeoverPreflight {
             }
         }
         return new Findings(result, fresh);
+    }
+
+    /**
+     * A recovery of the primary that has ended since the checks began, which makes the plan outdated. A primary that
+     * hangs during the checks can be replaced before they continue.
+     */
+    Optional<RecoveryRecord> interveningRecovery(InstanceKey primary) {
+        return services.log().state().recoveries().involving(primary).stream()
+                .filter(recovery -> recovery.kind().replacesPrimary() && !recovery.isRunning())
+                .filter(recovery -> historyAtStart
+                        .recovery(recovery.uid())
+                        .map(RecoveryRecord::isRunning)
+                        .orElse(true))
+                .findFirst();
     }
 
     private static Findings refused(Refusal refusal, Topology topology) {
