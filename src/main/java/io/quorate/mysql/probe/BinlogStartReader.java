@@ -15,7 +15,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 
-/** Reads a primary's {@link BinlogStart} once for each connection. Used by one thread at a time. */
+/** Reads a primary's {@link BinlogStart} once for each connection, and again after its binary logs were reset or it has been a replica. Used by one thread at a time. */
 final class BinlogStartReader {
 
     /**
@@ -43,13 +43,17 @@ final class BinlogStartReader {
     Optional<BinlogStart> read(
             Session session, ServerVersion version, Map<ProbeQuery, List<Row>> results, List<String> blocked)
             throws SQLException {
-        if (known.isPresent() || attempts == MAX_ATTEMPTS) {
-            return known;
-        }
         Row variables = first(results, ProbeQuery.VARIABLES);
         String file = first(results, ProbeQuery.BINLOG_POSITION).textOrEmpty("file");
         boolean isReadOnlyReplica = variables.isYes("read_only")
                 && !results.getOrDefault(ProbeQuery.CHANNELS, List.of()).isEmpty();
+        if (known.isPresent() && (isReadOnlyReplica || wasReset(known.get(), file))) {
+            // A former primary is often rebuilt. Its old start would make later transactions look lost.
+            reset();
+        }
+        if (known.isPresent() || attempts == MAX_ATTEMPTS) {
+            return known;
+        }
         boolean hasGtids =
                 version.isMariaDb() || variables.textOrEmpty("gtid_mode").startsWith("ON");
         if (file.isEmpty() || isReadOnlyReplica || !hasGtids || !blocked.isEmpty()) {
@@ -70,6 +74,11 @@ final class BinlogStartReader {
             }
         }
         return known;
+    }
+
+    private static boolean wasReset(BinlogStart start, String currentFile) {
+        return !currentFile.isEmpty()
+                && BinlogCoordinates.binary(start.file(), 0).follows(BinlogCoordinates.binary(currentFile, 0));
     }
 
     private static Row first(Map<ProbeQuery, List<Row>> results, ProbeQuery query) {

@@ -267,9 +267,9 @@ final class Connection {
         return session != CLOSED;
     }
 
-    /** A probe reads this once on each connection. */
+    /** A probe reads this once on each connection, and forgets it while the server is a read-only replica. */
     Optional<BinlogStart> binlogStart(SimServer target) {
-        if (binlogStart.isEmpty()) {
+        if (binlogStart.isEmpty() || target.view.binlogStart().isEmpty()) {
             binlogStart = target.view.binlogStart();
         }
         return binlogStart;

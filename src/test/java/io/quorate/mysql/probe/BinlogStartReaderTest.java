@@ -1,0 +1,70 @@
+package io.quorate.mysql.probe;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.quorate.model.BinlogStart;
+import io.quorate.model.ServerVersion;
+import io.quorate.mysql.binlog.RawEvent;
+import io.quorate.mysql.sql.Row;
+import io.quorate.mysql.sql.Session;
+import java.sql.SQLException;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.function.Predicate;
+import org.junit.jupiter.api.Test;
+
+class BinlogStartReaderTest {
+
+    private static final ServerVersion MARIADB = ServerVersion.parse("11.4.5-MariaDB-log", "");
+
+    private final BinlogStartReader reader = new BinlogStartReader();
+
+    private final Session session = new Session() {
+        @Override
+        public List<Row> query(String sql) {
+            return List.of(Row.of("event_type", "Gtid_list", "info", "[0-1-5]"));
+        }
+
+        @Override
+        public List<List<Row>> queryAll(List<String> statements) {
+            throw new UnsupportedOperationException();
+        }
+
+        @Override
+        public void dump(String file, long position, Predicate<RawEvent> events) {
+            throw new UnsupportedOperationException();
+        }
+    };
+
+    /** Returns the file whose start the reader reports. */
+    private Optional<String> probe(String currentFile, boolean isReadOnlyReplica) throws SQLException {
+        Map<ProbeQuery, List<Row>> results = Map.of(
+                ProbeQuery.VARIABLES, List.of(Row.of("read_only", isReadOnlyReplica ? "ON" : "OFF")),
+                ProbeQuery.BINLOG_POSITION, List.of(Row.of("file", currentFile)),
+                ProbeQuery.CHANNELS, isReadOnlyReplica ? List.of(Row.of()) : List.of());
+        return reader.read(session, MARIADB, results, List.of()).map(BinlogStart::file);
+    }
+
+    @Test
+    void keepsTheFirstFileAfterARotation() throws SQLException {
+        probe("binlog.000002", false);
+
+        assertThat(probe("binlog.000003", false)).contains("binlog.000002");
+    }
+
+    @Test
+    void readsTheStartAgainAfterTheBinaryLogsWereReset() throws SQLException {
+        probe("binlog.000002", false);
+
+        assertThat(probe("binlog.000001", false)).contains("binlog.000001");
+    }
+
+    @Test
+    void readsTheStartAgainWhenAFormerPrimaryIsPromotedAgain() throws SQLException {
+        probe("binlog.000002", false);
+
+        assertThat(probe("binlog.000002", true)).isEmpty();
+        assertThat(probe("binlog.000004", false)).contains("binlog.000004");
+    }
+}
