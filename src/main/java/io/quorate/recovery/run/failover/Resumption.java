@@ -5,6 +5,8 @@ import io.quorate.model.Instance;
 import io.quorate.model.InstanceKey;
 import io.quorate.model.RecoveryRecord.RecoveryIntent;
 import io.quorate.model.ThreadState;
+import io.quorate.mysql.ServerGateway;
+import io.quorate.mysql.sql.ServerException;
 import io.quorate.recovery.plan.Measurement;
 import io.quorate.recovery.plan.failover.CompletionPlanner;
 import io.quorate.recovery.plan.failover.DeadPrimaryPlanner;
@@ -27,6 +29,8 @@ final class Resumption {
 
     /** Short, because the cluster has no writable server meanwhile. */
     private static final Duration REPLICA_PROBE_LIMIT = Duration.ofSeconds(2);
+
+    private static final Duration PING_TIMEOUT = Duration.ofSeconds(1);
 
     private final RecoveryContext context;
     private final RecoveryRequest request;
@@ -58,7 +62,7 @@ final class Resumption {
         if (chosen.isEmpty()) {
             return Optional.empty();
         }
-        Optional<Instance> server = context.probe(chosen.get(), CANDIDATE_PROBE_LIMIT);
+        Optional<Instance> server = probeCandidate(chosen.get());
         if (server.isEmpty()) {
             dropUnreachableCandidate(chosen.get(), inherited.get());
             return Optional.empty();
@@ -77,6 +81,24 @@ final class Resumption {
                 .plan(state.failure, server.get(), state.measurement, tasks.await(replicas)));
         promoted.executed = server.get().gtid().executed();
         return Optional.of(promoted);
+    }
+
+    /**
+     * Probes a second time if the server answers a ping. A promoted server without replicas has commits that wait for
+     * semi-sync, and these can block the query for its binary log position. The second probe leaves that query out.
+     */
+    private Optional<Instance> probeCandidate(InstanceKey candidate) {
+        return context.probe(candidate, CANDIDATE_PROBE_LIMIT)
+                .or(() -> answersPing(candidate) ? context.probe(candidate, CANDIDATE_PROBE_LIMIT) : Optional.empty());
+    }
+
+    private boolean answersPing(InstanceKey candidate) {
+        try (ServerGateway server = context.gateways().withTimeout(candidate, PING_TIMEOUT)) {
+            server.ping(PING_TIMEOUT);
+            return true;
+        } catch (ServerException unreachable) {
+            return false;
+        }
     }
 
     private void dropUnreachableCandidate(InstanceKey candidate, RecoveryIntent inherited) throws Aborted {
