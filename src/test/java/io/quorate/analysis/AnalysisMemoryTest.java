@@ -43,7 +43,7 @@ class AnalysisMemoryTest {
 
         assertThat(memory.hasReceived(key("db2"), NOW, Duration.ofSeconds(2))).isTrue();
         assertThat(memory.hasReceived(key("db2"), NOW.plusSeconds(1), Duration.ofSeconds(2)))
-                .as("it may have been received before that second")
+                .as("the event may have arrived before the given time")
                 .isFalse();
     }
 

@@ -26,7 +26,7 @@ class BlockedBinaryLogIT {
             fixture.server("replica1")
                     .execute("SET GLOBAL rpl_semi_sync_replica_enabled = 0", "STOP REPLICA", "START REPLICA");
             LosslessSemiSync.setSourceEnabled(primary, true);
-            FailoverFixture.waiting("a commit waits")
+            FailoverFixture.waiting("a commit waits for a semi-sync acknowledgement")
                     .until(() -> fixture.member(primary)
                                     .instance()
                                     .orElseThrow()

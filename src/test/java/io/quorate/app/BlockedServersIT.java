@@ -62,7 +62,7 @@ class BlockedServersIT {
             primary.execute(
                     "GRANT CREATE, SELECT, INSERT, UPDATE ON quorate.* TO 'quorate'@'%'",
                     "GRANT SELECT, LOCK TABLES ON app.* TO 'quorate'@'%'");
-            FailoverFixture.waiting("the row that is written for trial is replicated")
+            FailoverFixture.waiting("the write_probe table is replicated")
                     .until(() -> replica.queryOne("SELECT table_rows FROM information_schema.tables"
                                     + " WHERE table_name = 'write_probe'")
                             .isPresent());
@@ -74,7 +74,7 @@ class BlockedServersIT {
 
             try (Connection backup = lock(primary, "FLUSH TABLES WITH READ LOCK")) {
                 fixture.awaitDiagnosis(primary, "MasterCannotWrite", "ReplacePrimaryThatCannotWrite");
-                FailoverFixture.waiting("it is announced")
+                FailoverFixture.waiting("a MasterCannotWrite detection is recorded")
                         .until(() -> fixture.detections().stream()
                                 .anyMatch(d -> d.failure().analysis().equals("MasterCannotWrite")));
             }
@@ -102,7 +102,7 @@ class BlockedServersIT {
             flood.join();
             assertThat(recovery.failure().analysis()).isEqualTo("RefusesClients");
             fixture.assertThatRecovery(recovery).isFollowedByAll();
-            FailoverFixture.waiting("the former primary, where we get no connection, is seen closed")
+            FailoverFixture.waiting("the node sees super_read_only on the former primary, which refuses ordinary connections")
                     .until(() -> fixture.member(primary)
                             .instance()
                             .filter(instance -> instance.isSuperReadOnly())

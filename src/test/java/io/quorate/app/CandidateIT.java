@@ -28,7 +28,7 @@ class CandidateIT {
             SandboxServer delayed = fixture.server("delayed");
             SandboxServer prompt = fixture.server("prompt");
             fixture.awaitView(
-                    "the delay is seen",
+                    "the node sees the configured delay",
                     cluster -> cluster.member(delayed.key())
                             .flatMap(Member::instance)
                             .filter(i -> !i.configuredDelay().isZero())
@@ -36,7 +36,7 @@ class CandidateIT {
             // If only the delayed replica had the last row, it would keep its old source so as not to lose that row.
             fixture.load().stop();
             GtidSet all = ServerInspector.of(fixture.primary()).executed();
-            FailoverFixture.waiting("both have received all")
+            FailoverFixture.waiting("both replicas have received every transaction")
                     .until(() -> ServerInspector.of(delayed).received().contains(all)
                             && ServerInspector.of(prompt).received().contains(all));
 
@@ -45,7 +45,7 @@ class CandidateIT {
             RecoveryRecord recovery = fixture.awaitRecovery();
             assertThat(recovery.successor()).contains(prompt.key());
             fixture.assertThatRecovery(recovery).isFollowedBy(List.of());
-            FailoverFixture.waiting("the delayed replica reads from the new primary")
+            FailoverFixture.waiting("the delayed replica replicates from the new primary")
                     .untilAsserted(() -> {
                         assertThat(delayed.replication().source())
                                 .as("%s", fixture.steps(recovery))
@@ -74,7 +74,7 @@ class CandidateIT {
             }
             errant.execute("CREATE DATABASE made_by_mistake");
             fixture.awaitView(
-                    "the errant transaction is seen",
+                    "the node sees the errant transaction",
                     cluster -> cluster.member(errant.key())
                             .flatMap(Member::instance)
                             .filter(i -> i.gtid().hasErrant())

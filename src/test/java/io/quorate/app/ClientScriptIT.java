@@ -31,7 +31,7 @@ class ClientScriptIT {
     @BeforeAll
     static void start() {
         if (!Files.exists(HOME.resolve("target/quorate-client.jar"))) {
-            Assumptions.abort("target/quorate-client.jar is not built; mvn package makes it");
+            Assumptions.abort("target/quorate-client.jar is not built; run mvn package");
         }
         fixture = FailoverFixture.start(ServerDistribution.MYSQL_8_0, topology -> topology.replicas(2));
     }

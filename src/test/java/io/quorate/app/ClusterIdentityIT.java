@@ -60,14 +60,14 @@ class ClusterIdentityIT {
                         "RecoverMasterClusterFilters",
                         List.of("alias=shop")))) {
             fixture.awaitView(
-                    "it is called shop",
+                    "the cluster has an ID and the alias shop",
                     cluster -> cluster.id().isPresent() && cluster.alias().equals("shop"));
             awaitAllRecorded(fixture);
             SandboxServer detached = fixture.server("replica3");
             detached.replication().stop();
             detached.replication().reset();
             detached.execute("SET GLOBAL super_read_only = 0", "SET GLOBAL read_only = 0");
-            FailoverFixture.waiting("it is a cluster of its own")
+            FailoverFixture.waiting("the detached replica forms its own cluster")
                     .until(() -> fixture.node()
                             .readModel()
                             .view()
@@ -108,7 +108,7 @@ class ClusterIdentityIT {
 
     private static void awaitPrimary(FailoverFixture fixture, String id, SandboxServer primary) {
         String name = primary.key().toString();
-        FailoverFixture.waiting(id + " is led by " + name).untilAsserted(() -> {
+        FailoverFixture.waiting(id + " has the primary " + name).untilAsserted(() -> {
             Optional<ClusterView> cluster = fixture.node().readModel().view().clusterById(id);
             assertThat(cluster).map(ClusterView::name).contains(name);
             assertThat(cluster).map(ClusterView::alias).contains("shop");

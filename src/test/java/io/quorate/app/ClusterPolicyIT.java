@@ -28,7 +28,7 @@ class ClusterPolicyIT {
                 Map.of("billing", Map.of("PostFailoverProcesses", List.of("echo billing >> " + hookOutput))));
         try (FailoverFixture fixture =
                 FailoverFixture.start(ServerDistribution.MYSQL_8_0, builder -> builder.replicas(2), settings)) {
-            fixture.awaitView("it has an id", cluster -> cluster.id().isPresent());
+            fixture.awaitView("the cluster has an ID", cluster -> cluster.id().isPresent());
             String id = fixture.view().flatMap(ClusterView::id).orElseThrow();
             QuorateClient client =
                     QuorateClient.of(ClientSettings.of(fixture.operator().uri()));

@@ -19,7 +19,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** Filters, errant GTIDs, binlog formats and grants on real servers: readiness predicts, and the rows survive. */
+/** Checks readiness predictions and failovers with replication filters, errant GTIDs, mixed binlog formats and missing grants. */
 class CompleteDataIT {
 
     private static final Duration TIMEOUT = Duration.ofSeconds(60);
@@ -154,7 +154,7 @@ class CompleteDataIT {
             for (int id = 0; id < 30; id++) {
                 fixture.primary().execute("INSERT INTO app.ledger VALUES (" + id + ")");
             }
-            waiting("the rows arrive")
+            waiting("the errant replica has all 30 rows")
                     .untilAsserted(() -> assertThat(errant.queryOne("SELECT COUNT(*) FROM app.ledger"))
                             .contains("30"));
 

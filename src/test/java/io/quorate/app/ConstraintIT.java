@@ -172,7 +172,7 @@ class ConstraintIT {
         lock.execute("LOCK TABLES " + WriteLoad.TABLE + " READ");
         fixture.awaitRows(20);
         ServerInspector state = ServerInspector.of(replica);
-        FailoverFixture.waiting("some of them are received")
+        FailoverFixture.waiting("the replica has received rows that it has not applied")
                 .until(() -> !state.executed().contains(state.received()));
         fixture.primary().kill();
     }
@@ -187,7 +187,7 @@ class ConstraintIT {
             try (Connection connection = replica.connect();
                     Statement lock = connection.createStatement()) {
                 killPrimaryWithUnappliedRows(fixture, replica, lock);
-                FailoverFixture.waiting("the timeline says what is waited for")
+                FailoverFixture.waiting("a recovery step reports that writes are unavailable")
                         .until(() -> fixture.recoveries().stream()
                                 .flatMap(recovery -> fixture.steps(recovery).stream())
                                 .anyMatch(step -> step.startsWith("writes are unavailable until this step finishes")));
@@ -236,7 +236,7 @@ class ConstraintIT {
             fixture.load().stop();
             GtidSet written = ServerInspector.of(primary).executed();
             fixture.awaitView(
-                    "the node knows what was written",
+                    "the node has seen the primary's last GTIDs",
                     cluster -> cluster.member(primary.key())
                             .flatMap(Member::instance)
                             .flatMap(i -> i.gtid().executed())
@@ -258,7 +258,7 @@ class ConstraintIT {
             fixture.operator()
                     .read("recover/" + primary.key().host() + "/"
                             + primary.key().port());
-            FailoverFixture.waiting("somebody is promoted")
+            FailoverFixture.waiting("a replica is promoted")
                     .until(() -> last(fixture.recoveries()).successor().isPresent());
             RecoveryRecord second = last(fixture.recoveries());
             assertThat(second.result().orElseThrow().loss())

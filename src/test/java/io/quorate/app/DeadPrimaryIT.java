@@ -85,7 +85,7 @@ class DeadPrimaryIT {
             assertThat(recovery.successor().orElseThrow()).isNotEqualTo(connecting.key());
             assertThat(recovery.result().orElseThrow().lostReplicas()).isEmpty();
             assertThat(fixture.node().readModel().state().recoveries().servers().of(connecting.key()))
-                    .as("left to the background retry")
+                    .as("the connecting replica is recorded for a background retry")
                     .isPresent();
             fixture.assertThatRecovery(recovery).isFollowedByAll().hasDowntimed(fixture.primary());
         }

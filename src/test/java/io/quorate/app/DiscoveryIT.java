@@ -54,7 +54,7 @@ class DiscoveryIT {
             SandboxServer third = fixture.server("low");
 
             first.replication().follow(second, ReplicationLink.standard());
-            FailoverFixture.waiting("the node sees both as co-primaries with one name")
+            FailoverFixture.waiting("the node sees two co-primaries in one cluster")
                     .until(() -> fixture.member(first).isCoPrimary()
                             && fixture.member(second).isCoPrimary()
                             && clusterOf(fixture, first).equals(clusterOf(fixture, third)));
@@ -96,13 +96,13 @@ class DiscoveryIT {
             Set<InstanceKey> all =
                     servers.servers().stream().map(SandboxServer::key).collect(Collectors.toSet());
             all.remove(servers.server("low").key());
-            FailoverFixture.waiting("all but one are found")
+            FailoverFixture.waiting("every server except the ignored replica is discovered")
                     .until(() -> reachableServers(node).equals(all));
 
             InstanceKey ignored = servers.server("replica2").key();
             node.restart(Map.of("DiscoveryIgnoreHostnameFilters", List.of(":" + ignored.port() + "$")));
             all.remove(ignored);
-            FailoverFixture.waiting("the one that is ignored now is not looked at any more")
+            FailoverFixture.waiting("the newly ignored server is no longer probed")
                     .until(() -> reachableServers(node).equals(all));
         }
     }

@@ -61,7 +61,7 @@ class DuringRecoveryIT {
             RecoveryRecord recovery = fixture.awaitRecovery();
             assertThat(monitor.splitBrains()).isEmpty();
             assertPrimaryKeptItsRole(fixture, recovery, "the primary came back before anything was done");
-            FailoverFixture.waiting("the hook after a failure runs").until(() -> Files.exists(hookOutput));
+            FailoverFixture.waiting("PostUnsuccessfulFailoverProcesses has run").until(() -> Files.exists(hookOutput));
             assertThat(recovery.result().orElseThrow().participants()).isEmpty();
         }
     }
@@ -102,7 +102,7 @@ class DuringRecoveryIT {
         fixture.assertReplicasUntouched();
         fixture.servers()
                 .replicas()
-                .forEach(replica -> FailoverFixture.waiting(replica + " follows the primary that came back")
+                .forEach(replica -> FailoverFixture.waiting(replica + " replicates from the restarted primary")
                         .until(() -> replica.replication().isRunning()));
         assertThat(fixture.writable()).containsExactly(fixture.primary());
     }
@@ -120,7 +120,7 @@ class DuringRecoveryIT {
     }
 
     private static void awaitIoThreadStopped(SandboxServer replica) {
-        FailoverFixture.waiting("the recovery has cut it off").until(() -> {
+        FailoverFixture.waiting("the recovery has stopped the replica's I/O thread").until(() -> {
             String column = replica.distribution().isMariaDb() ? "Slave_IO_Running" : "Replica_IO_Running";
             return replica.replication().status(column).equals(Optional.of("No"));
         });
@@ -154,7 +154,7 @@ class DuringRecoveryIT {
         }
     }
 
-    /** A table lock temporarily keeps that replica from applying the rows. */
+    /** A table lock temporarily keeps the most advanced replica from applying the rows. */
     @EachVersion
     void rowsThatOnlyOneReplicaReceivedAreAppliedBeforeThePromotion(ServerDistribution distribution)
             throws SQLException {

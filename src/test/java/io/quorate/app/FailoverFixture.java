@@ -106,7 +106,7 @@ final class FailoverFixture implements AutoCloseable {
 
     private void awaitDiscovery() {
         awaitView(
-                "all servers are found and well",
+                "all servers are discovered and healthy",
                 cluster -> cluster.size() == servers.servers().size()
                         && cluster.topology().members().stream().allMatch(Member::isLastCheckValid)
                         && cluster.topology().members().stream()
@@ -180,7 +180,7 @@ final class FailoverFixture implements AutoCloseable {
         SandboxServer other = server(replica);
         operator().command("make-co-master/" + other.key().host() + "/" + other.port());
         awaitView(
-                "the node sees the pair",
+                "the node sees both co-primaries",
                 view -> view.member(other.key()).filter(Member::isCoPrimary).isPresent()
                         && view.member(firstPrimary).filter(Member::isCoPrimary).isPresent());
         return other;
@@ -252,7 +252,7 @@ final class FailoverFixture implements AutoCloseable {
 
     /** Waits until the recovery's hooks have run and its last step is recorded, and returns the final record. */
     RecoveryRecord awaitSettled(RecoveryRecord recovery) {
-        waiting("the hooks after recovery " + recovery.id() + " are over")
+        waiting("the hooks of recovery " + recovery.id() + " have finished")
                 .until(() -> !recorded(recovery).owesHooks()
                         && steps(recovery).stream().anyMatch(step -> step.startsWith("recovery finished")));
         return recorded(recovery);
@@ -290,7 +290,7 @@ final class FailoverFixture implements AutoCloseable {
 
     /** Waits for a log line that contains all these parts. */
     void awaitLogged(String... parts) {
-        waiting("a line in the log")
+        waiting("the expected line is logged")
                 .untilAsserted(() -> assertThat(log.lines())
                         .anySatisfy(line -> assertThat(line).contains(parts)));
     }

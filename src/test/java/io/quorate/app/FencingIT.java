@@ -75,7 +75,7 @@ class FencingIT {
         }
     }
 
-    /** How much of the rebuild the node has seen when A dies. */
+    /** Which of the manual topology changes the node has seen when server A, the restored primary, dies. */
     private enum ObservedChanges {
         EVERYTHING,
         ONLY_B,

@@ -46,7 +46,7 @@ class GroupMemberIT {
             replica.replication().follow(second, ReplicationLink.standard());
             try (LocalNode node = LocalNode.withSeeds(
                     List.of(replica.key()), Map.of("RecoverIntermediateMasterClusterFilters", List.of("*")))) {
-                await("the node sees all three")
+                await("the node sees all three servers")
                         .atMost(TIMEOUT)
                         .until(() -> node.readModel()
                                 .view()
@@ -61,7 +61,7 @@ class GroupMemberIT {
                         .isEqualTo(first.key().toString());
                 node.operator().disableRecoveries();
                 second.kill();
-                await("the switch alone is said to be in the way")
+                await("the why report names the global recovery switch as the obstacle")
                         .atMost(TIMEOUT)
                         .untilAsserted(() -> {
                             JsonNode why = node.operator().forecast("why", second.key());
@@ -82,7 +82,7 @@ class GroupMemberIT {
                 assertThat(recovery.successor())
                         .as("%s", node.readModel().state().recoveries().stepsOf(recovery.uid()))
                         .contains(first.key());
-                await("nobody is told that nothing is wrong")
+                await("the node still reports the dead member as unreachable")
                         .atMost(TIMEOUT)
                         .untilAsserted(
                                 () -> assertThat(node.operator().remarks(second.key()))

@@ -146,7 +146,7 @@ class GtidPositionsIT {
     private static void assertFollows(SandboxServer replica, SandboxServer primary, String rows) {
         SandboxTopology.awaitReplicating(replica, TIMEOUT);
         primary.execute("INSERT INTO app.t VALUES (2, 0)");
-        FailoverFixture.waiting("the replica has the last row")
+        FailoverFixture.waiting("the replica has row 2 or has stopped")
                 .until(() ->
                         replica.queryOne("SELECT 1 FROM app.t WHERE id = 2").isPresent()
                                 || !replica.replication().isRunning());

@@ -23,7 +23,7 @@ final class HookGate {
     }
 
     void awaitStarted() {
-        FailoverFixture.waiting("the hook begins").until(() -> Files.exists(startedFile));
+        FailoverFixture.waiting("the hook has started").until(() -> Files.exists(startedFile));
     }
 
     void open() {

@@ -25,7 +25,7 @@ class IgnoredAccountIT {
                         List.of(servers.replicas().get(0).key()),
                         Map.of("DiscoveryIgnoreReplicationUsernameFilters", List.of("^etl_")))) {
             InstanceKey ignored = servers.server("warehouse").key();
-            FailoverFixture.waiting("the replica was looked at and is forgotten")
+            FailoverFixture.waiting("the node has probed and forgotten the ignored replica")
                     .until(() -> node.readModel()
                             .view()
                             .state()

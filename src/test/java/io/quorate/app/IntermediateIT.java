@@ -169,7 +169,7 @@ class IntermediateIT {
                         .until(() -> ServerInspector.of(server).rowsUpTo(written) == written);
             }
             stopped.replication().start();
-            FailoverFixture.waiting("the stopped one gets all rows once it is started")
+            FailoverFixture.waiting("the restarted replica has all rows")
                     .until(() -> ServerInspector.of(stopped).rowsUpTo(written) == written);
         }
     }
@@ -203,7 +203,7 @@ class IntermediateIT {
                         List.of("case {failureType} in DeadIntermediate*) sleep 45;; esac")))) {
             fixture.awaitRows(20);
             fixture.server("middle").kill();
-            FailoverFixture.waiting("the hook before the move runs")
+            FailoverFixture.waiting("the intermediate recovery has started")
                     .until(() -> fixture.recoveries().size() == 1);
             fixture.primary().kill();
 

@@ -187,20 +187,20 @@ class InterruptedDemoIT {
         Awaitility.await()
                 .atMost(TIMEOUT)
                 .pollInterval(Duration.ofMillis(25))
-                .failFast("the demonstration ended before its time", () -> !demo().isAlive())
+                .failFast("the demo exited before it could be interrupted", () -> !demo().isAlive())
                 .until(condition::getAsBoolean);
         new ProcessBuilder("/bin/sh", "-c", "kill -s INT -- -" + demo().pid())
                 .inheritIO()
                 .start()
                 .waitFor();
-        assertThat(demo().waitFor(60, TimeUnit.SECONDS)).as("ends soon").isTrue();
+        assertThat(demo().waitFor(60, TimeUnit.SECONDS)).as("the demo exits within 60 s of SIGINT").isTrue();
     }
 
     private void assertNothingIsLeft() throws IOException {
         assertThat(demo().exitValue()).isEqualTo(128 + 2);
         assertThat(spawnedCommandLines().toList()).isEmpty();
         assertThat(scratchFolders())
-                .as("what is left; the program said: %s", Files.readString(output))
+                .as("remaining temporary files; output of the demo: %s", Files.readString(output))
                 .isEmpty();
         assertThat(output).content().doesNotContain("quorate:").doesNotContain("Exception");
     }

@@ -6,7 +6,7 @@ import java.time.Duration;
 import java.util.List;
 
 /**
- * A transaction that is only partly sent when the primary dies. The primary must be behind a link, which slows the
+ * A transaction that is only partly sent when the primary dies. The primary must be behind a StallableLink proxy, which slows the
  * transfer.
  */
 final class LargeTransaction {
@@ -35,7 +35,7 @@ final class LargeTransaction {
         link.slowBy(Duration.ofMillis(50));
         primary.execute("INSERT INTO app.large WITH RECURSIVE n (i) AS (SELECT 1 UNION ALL SELECT i + 1 FROM n"
                 + " WHERE i < 1000) SELECT i, REPEAT('x', 20000) FROM n");
-        FailoverFixture.waiting("the transaction is on its way")
+        FailoverFixture.waiting("the replica has received part of the transaction")
                 .until(() -> position(replica, "Read") > start + 50_000);
         primary.kill();
         link.cut();

@@ -54,7 +54,7 @@ class LauncherTest {
                 .isEqualTo(Optional.ofNullable(level).map(LEVEL::concat));
     }
 
-    /** The JVM would load such an archive, reject it without a message, and keep its memory. */
+    /** The JVM would load a stale CDS archive, reject it without a message, and keep its memory. */
     @ParameterizedTest
     @CsvSource({"true, lib", "false, target"})
     void replacesTheArchiveWhenTheJarHasAnotherModificationTime(boolean isPackage, String jars) throws IOException {

@@ -50,7 +50,7 @@ class LivingPrimaryIT {
             fixture.operator().command("begin-maintenance" + path + "/ann/checks");
             primary.execute("SET GLOBAL super_read_only = 1");
             fixture.awaitView(
-                    "the node sees it",
+                    "the node sees that the primary is read-only",
                     view -> view.member(primary.key())
                             .flatMap(m -> m.instance())
                             .map(i -> i.isReadOnly())
@@ -114,7 +114,7 @@ class LivingPrimaryIT {
 
             fixture.primary().execute("SET GLOBAL rpl_semi_sync_master_enabled = 0");
             fixture.awaitRows(20);
-            FailoverFixture.waiting("the suspicion ends")
+            FailoverFixture.waiting("the LockedSemiSyncMasterHypothesis diagnosis is cleared")
                     .until(() -> fixture.diagnoses().stream()
                             .noneMatch(d -> d.code() == DiagnosisCode.LOCKED_SEMI_SYNC_PRIMARY_HYPOTHESIS));
             fixture.assertNothingWasDone();
@@ -160,7 +160,7 @@ class LivingPrimaryIT {
             fixture.operator().disableRecoveries();
             fixture.primary().kill();
             var received = fixture.received(replicas);
-            FailoverFixture.waiting("the switch alone is said to be in the way").untilAsserted(() -> {
+            FailoverFixture.waiting("the why report names the global recovery switch as the obstacle").untilAsserted(() -> {
                 JsonNode why =
                         fixture.operator().forecast("why", fixture.primary().key());
                 assertThat(why.path("code").asText()).as("%s", why).isEqualTo("dead_co_primary");
@@ -180,7 +180,7 @@ class LivingPrimaryIT {
             for (SandboxServer replica : replicas) {
                 if (replica != other) {
                     assertThat(replica.replication().source()).contains(other.key());
-                    FailoverFixture.waiting(replica + " follows")
+                    FailoverFixture.waiting(replica + " has the new primary's row")
                             .until(() -> ServerInspector.of(replica).hasRow(2_000_000_000));
                 }
             }

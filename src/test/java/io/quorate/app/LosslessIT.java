@@ -17,7 +17,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 /** A primary with lossless semi-sync fails and is replaced. When it returns, no replica acknowledges its commits. */
 class LosslessIT {
 
-    /** With a stall wait of an hour, only the fast path can replace a silent primary. */
+    /** PrimaryStallSeconds is an hour, so only the lossless semi-sync fast path can replace a hung primary. */
     private static FailoverFixture start(ServerDistribution distribution) {
         FailoverFixture fixture = FailoverFixture.start(
                 distribution,
@@ -58,7 +58,7 @@ class LosslessIT {
                 assertThat(LosslessSemiSync.isSourceEnabled(promoted)).isTrue();
 
                 former.resume();
-                FailoverFixture.waiting("the former primary is closed, though a commit waits there")
+                FailoverFixture.waiting("the former primary is read-only, although a commit is waiting on it")
                         .until(former::isSeenReadOnly);
                 assertThat(acknowledged.join()).isFalse();
                 assertThat(ServerInspector.of(promoted).hasRow(2_000_000_000)).isFalse();
@@ -80,7 +80,7 @@ class LosslessIT {
             RecoveryRecord recovery = fixture.awaitRecovery();
             SandboxServer promoted = fixture.server(recovery.successor().orElseThrow());
             former.start();
-            FailoverFixture.waiting("that it is back is told")
+            FailoverFixture.waiting("a recovery step reports that the former primary is back")
                     .untilAsserted(() -> assertThat(fixture.steps(recovery))
                             .anyMatch(step -> step.startsWith(former.key() + " came back")));
             LosslessSemiSync.setSourceEnabled(former, true);
@@ -88,7 +88,7 @@ class LosslessIT {
                     .command(
                             "rejoin/" + former.key().host() + "/" + former.key().port());
             promoted.execute("CREATE DATABASE later");
-            FailoverFixture.waiting("it follows")
+            FailoverFixture.waiting("the former primary replicates from the new primary")
                     .until(() -> former.queryOne("SHOW DATABASES LIKE 'later'").isPresent());
             assertThat(LosslessSemiSync.isSourceEnabled(former)).isFalse();
         }

@@ -46,7 +46,7 @@ class LostTailIT {
                         .until(() -> ServerInspector.of(replica).hasRow(FIRST_NEW + 19));
                 assertThat(ServerInspector.of(replica).hasRow(FIRST_NEW)).isFalse();
                 fixture.awaitDiagnosis(replica, "IncompleteReplica", "");
-                FailoverFixture.waiting("the finding is stored")
+                FailoverFixture.waiting("the server is tagged")
                         .until(() ->
                                 fixture.member(replica).annotations().tags().containsKey("incomplete-data"));
             }
@@ -72,7 +72,7 @@ class LostTailIT {
             assertThat(fixture.writable()).containsExactly(promoted);
             assertRejoinIsRefused(fixture, old);
 
-            FailoverFixture.waiting("the finding is stored")
+            FailoverFixture.waiting("the server is tagged")
                     .until(() -> fixture.member(old).annotations().tags().containsKey("reused-gtids"));
             old.restart();
             assertRejoinIsRefused(fixture, old);

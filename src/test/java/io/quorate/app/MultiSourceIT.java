@@ -199,7 +199,7 @@ class MultiSourceIT {
             assertThat(fleet.channel(USERS)).isEmpty();
             assertThat(fleet.awaitFlow(SHOP, fleet.shop.primary(), fleet.shop.primary()))
                     .isEqualTo(shop);
-            waiting("it is the primary of one cluster and a replica in the other")
+            waiting("the multi-source replica is the primary of one cluster and a replica in the other")
                     .untilAsserted(() -> {
                         assertThat(fleet.view().clusterOf(replica.key()).flatMap(ClusterView::id))
                                 .isEqualTo(usersId);

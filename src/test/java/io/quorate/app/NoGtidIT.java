@@ -28,7 +28,7 @@ class NoGtidIT {
 
     /** Waits until the node sees Pseudo-GTID in use and finds an entry on every running server. */
     private static void awaitPseudoGtidEntries(FailoverFixture fixture, SandboxServer primary) {
-        FailoverFixture.waiting("markers are in all logs")
+        FailoverFixture.waiting("every binary log has a Pseudo-GTID entry")
                 .until(() -> fixture.servers().servers().stream()
                         .filter(SandboxServer::isRunning)
                         .allMatch(server -> hasPseudoGtidEntry(fixture, server)));
@@ -77,7 +77,7 @@ class NoGtidIT {
             fixture.operator().setPromotionRule(preferred.key(), PromotionRule.PREFER.apiName());
             FailoverFixture.stopReceiving(preferred);
             primary.execute("INSERT INTO " + WriteLoad.TABLE + " VALUES (-1), (-2)");
-            FailoverFixture.waiting("two others have it").until(() -> rows(fixture, -2) == 3);
+            FailoverFixture.waiting("three running replicas have row -2").until(() -> rows(fixture, -2) == 3);
             primary.kill();
 
             RecoveryRecord second = fixture.awaitRecovery(2);

@@ -32,7 +32,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Checks the general log of real servers while an observe-only node has every reason to act. */
+/** Checks the general log of real servers during failures that an observe-only node would otherwise act on. */
 class ObserveOnlyIT {
 
     /** Reads and session settings. Deliberately independent of the node's own filter. */

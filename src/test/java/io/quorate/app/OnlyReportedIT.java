@@ -136,11 +136,11 @@ class OnlyReportedIT {
                 // The load, the administrator and two replicas already exceed the limit.
                 setting.execute("SET GLOBAL max_connections = 1");
                 // The node's account may finish a login that the server accepted under the old limit, so the link
-                // must go on closing its logins. Error 1040 comes before the login and passes.
+                // must keep rejecting that account. Error 1040 is sent before the login, so it still reaches the node.
                 primary.link().orElseThrow().reject("quorate");
                 fixture.awaitDiagnosis(primary, "TooManyConnections", "");
                 primary.link().orElseThrow().resume();
-                FailoverFixture.waiting("it is announced")
+                FailoverFixture.waiting("a TooManyConnections detection is recorded")
                         .until(() -> fixture.detections().stream()
                                 .anyMatch(d -> d.failure().analysis().equals("TooManyConnections")));
                 setting.execute("SET GLOBAL max_connections = 150");
@@ -175,14 +175,14 @@ class OnlyReportedIT {
         Sandbox sandbox = TestServers.sandbox(ServerDistribution.MYSQL_8_0);
         try (SandboxServer standalone = sandbox.start(ServerSpec.of(ServerDistribution.MYSQL_8_0));
                 LocalNode node = LocalNode.withSeeds(List.of(standalone.key()), SETTINGS)) {
-            FailoverFixture.waiting("it is seen alive")
+            FailoverFixture.waiting("the node has probed the standalone server")
                     .until(() -> node.readModel()
                             .view()
                             .member(standalone.key())
                             .filter(member -> member.isLastCheckValid())
                             .isPresent());
             standalone.kill();
-            FailoverFixture.waiting("it is diagnosed")
+            FailoverFixture.waiting("the server is diagnosed DeadMasterWithoutReplicas")
                     .untilAsserted(() -> assertThat(node.operator().diagnoses())
                             .anyMatch(diagnosis -> diagnosis.code().equals("DeadMasterWithoutReplicas")));
             assertThat(node.readModel().state().recoveries().recoveries()).isEmpty();

@@ -102,7 +102,7 @@ public final class Operator {
     public JsonNode command(String path) {
         JsonNode answer = read(path);
         if (!answer.path("Code").asText().equals("OK")) {
-            throw new IllegalStateException("GET /api/" + path + " answers " + answer);
+            throw new IllegalStateException("GET /api/" + path + " returned " + answer);
         }
         return answer;
     }

@@ -55,7 +55,7 @@ class PlannedTakeoverIT {
                             .contains(next.key());
                     SandboxTopology.awaitCaughtUp(replica, next, TIMEOUT);
                     assertThat(writer.missingOn(replica))
-                            .as("missing at " + replica)
+                            .as("rows missing on " + replica)
                             .isEmpty();
                 }
                 assertThat(next.replication().source()).isEmpty();
@@ -118,7 +118,7 @@ class PlannedTakeoverIT {
             SandboxServer old = fixture.primary();
             SandboxServer next = fixture.server("replica1");
             fixture.awaitView(
-                    "the replica goes by position",
+                    "the node sees the replica replicate by file and position",
                     cluster -> cluster.member(next.key())
                             .flatMap(m -> m.instance())
                             .filter(i -> !i.usesOracleGtid() && i.isReplicating())
@@ -154,7 +154,7 @@ class PlannedTakeoverIT {
                 Thread statement = new Thread(() -> runSlowInsert(primary, started, slow), "slow-statement");
                 statement.start();
                 started.await();
-                FailoverFixture.waiting("the statement runs").until(() -> isSlowInsertRunning(primary));
+                FailoverFixture.waiting("the slow insert is running").until(() -> isSlowInsertRunning(primary));
 
                 JsonNode answer = fixture.operator()
                         .read("graceful-master-takeover-auto/" + path(primary) + "/"

@@ -38,12 +38,12 @@ class PseudoGtidIT {
                         .replica(ReplicaSpec.named("low").below("replica3")));
         try {
             fixture.server("primary").execute("GRANT DROP ON `_pseudo_gtid_`.* TO 'quorate'@'%'");
-            await("markers are written")
+            await("the node sees Pseudo-GTID in use")
                     .atMost(Duration.ofSeconds(60))
                     .until(() -> fixture.request("instance/%s", "low")
                             .path("UsingPseudoGTID")
                             .asBoolean());
-            await("the last one got a marker")
+            await("the second-level replica has a Pseudo-GTID entry")
                     .atMost(Duration.ofSeconds(60))
                     .until(() -> fixture.request("last-pseudo-gtid/%s", "low")
                             .path("Code")
@@ -189,10 +189,10 @@ class PseudoGtidIT {
     @MethodSource("versionsOfProfile")
     void findsAndCorrelatesBinaryAndRelayLogEntries(ServerDistribution distribution) {
         try (RelocationFixture fixture = startWithPseudoGtid(distribution)) {
-            await("a marker has another one before it")
+            await("a Pseudo-GTID entry correlates between two binary logs")
                     .atMost(Duration.ofSeconds(60))
                     .untilAsserted(() -> assertBinaryLogsCorrelate(fixture));
-            await("two replicas of the primary have received the same")
+            await("the relay logs of two sibling replicas correlate")
                     .atMost(Duration.ofSeconds(60))
                     .untilAsserted(() -> assertRelayLogsCorrelate(fixture));
             assertThat(fixture.expectRefusal("find-binlog-entry/%s?pattern=nothing", "low"))

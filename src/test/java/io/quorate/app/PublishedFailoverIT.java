@@ -65,17 +65,17 @@ class PublishedFailoverIT {
                         successor,
                         consul,
                         () -> new String(reader.getData().forPath("/" + KEY), StandardCharsets.UTF_8));
-                await("the hook").atMost(TIMEOUT).until(() -> Files.exists(hookOutput) && Files.size(hookOutput) > 0);
+                await("the post-failover hook has written its output").atMost(TIMEOUT).until(() -> Files.exists(hookOutput) && Files.size(hookOutput) > 0);
                 String port = successor.substring(successor.indexOf(':') + 1);
                 assertThat(Files.readString(hookOutput))
                         .contains(java.util.Base64.getEncoder().encodeToString(port.getBytes(StandardCharsets.UTF_8)));
-                await("the timeline")
+                await("the recovery steps name every key-value store")
                         .atMost(TIMEOUT)
                         .untilAsserted(() -> assertThat(fixture.steps(recovery))
                                 .anyMatch(step -> step.startsWith("published in Consul: " + KEY + " = " + successor))
                                 .anyMatch(step -> step.startsWith("published in ZooKeeper: " + KEY + " = " + successor))
                                 .anyMatch(step -> step.startsWith("published in etcd: " + KEY + " = " + successor)));
-                await("the addresses, looked up after the recovery")
+                await("Consul has the IPv4 address, which is resolved after the recovery")
                         .atMost(TIMEOUT)
                         .until(() -> consul.value("dc1", KEY + "/ipv4").equals(Optional.of("127.0.0.1")));
             }

@@ -55,7 +55,7 @@ final class RecoveryAssertions {
         promoted.execute("INSERT INTO " + WriteLoad.TABLE + " VALUES (" + markerRow + ")");
         for (SandboxServer replica : replicas) {
             if (replica != promoted) {
-                await(replica + " has what the new primary wrote")
+                await(replica + " has the new primary's row")
                         .atMost(TIMEOUT)
                         .untilAsserted(() -> assertThat(
                                         ServerInspector.of(replica).hasRow(markerRow))
@@ -93,7 +93,7 @@ final class RecoveryAssertions {
     RecoveryAssertions hasAllTransactions(Map<SandboxServer, GtidSet> received) {
         GtidSet executed = ServerInspector.of(promoted).executed();
         received.forEach((replica, set) -> assertThat(executed.contains(set))
-                .as("%s has what %s had received; it lacks %s", promoted, replica, set.subtract(executed))
+                .as("%s has every transaction that %s had received; missing: %s", promoted, replica, set.subtract(executed))
                 .isTrue());
         return this;
     }

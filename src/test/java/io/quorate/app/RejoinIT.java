@@ -37,7 +37,7 @@ class RejoinIT {
             SandboxServer promoted =
                     fixture.assertThatRecovery(fixture.awaitRecovery()).promoted();
             former.start();
-            FailoverFixture.waiting("it is seen again")
+            FailoverFixture.waiting("the node can reach the former primary again")
                     .until(() -> fixture.member(former).isLastCheckValid());
 
             JsonNode preview = fixture.operator().command(path(former) + "?dryRun=true");
@@ -49,10 +49,10 @@ class RejoinIT {
             assertThat(former.replication().source()).contains(promoted.key());
             assertThat(former.queryOne("SELECT @@global.read_only")).contains("1");
             assertThat(former.replication().status("Connect_Retry"))
-                    .as("its patience with a source that is gone, as that of the others")
+                    .as("Connect_Retry is copied from the other replicas")
                     .contains("7");
             promoted.execute("CREATE DATABASE later");
-            FailoverFixture.waiting("it follows")
+            FailoverFixture.waiting("the former primary replicates from the new primary")
                     .until(() -> former.queryOne("SHOW DATABASES LIKE 'later'").isPresent());
             fixture.awaitHealthy(promoted, 2);
             assertThat(fixture.operator().read(path(former)).path("Message").asText())
@@ -76,7 +76,7 @@ class RejoinIT {
             former.start();
             fixture.awaitHealthy(promoted, 3);
             for (SandboxServer rejoined : List.of(former, lost)) {
-                FailoverFixture.waiting("that is told")
+                FailoverFixture.waiting("a recovery step reports the rejoin")
                         .untilAsserted(() -> assertThat(fixture.steps(recovery))
                                 .contains(rejoined.key() + " rejoined: it replicates from " + promoted.key()));
                 assertThat(rejoined.queryOne("SELECT @@global.read_only")).contains("1");
@@ -95,7 +95,7 @@ class RejoinIT {
             SandboxServer former = fixture.primary();
             fixture.load().stop();
             String written = former.queryOne("SELECT @@gtid_binlog_pos").orElseThrow();
-            FailoverFixture.waiting("the replicas have it")
+            FailoverFixture.waiting("the replicas have the primary's last GTID")
                     .until(() -> fixture.servers().replicas().stream()
                             .allMatch(
                                     r -> r.queryOne("SELECT @@gtid_binlog_pos").equals(Optional.of(written))));
@@ -104,11 +104,11 @@ class RejoinIT {
                     fixture.assertThatRecovery(fixture.awaitRecovery()).promoted();
             promoted.execute("CREATE DATABASE later");
             former.start();
-            FailoverFixture.waiting("it is seen again")
+            FailoverFixture.waiting("the node can reach the former primary again")
                     .until(() -> fixture.member(former).isLastCheckValid());
             fixture.operator().command(path(former));
             assertThat(former.replication().source()).contains(promoted.key());
-            FailoverFixture.waiting("it follows")
+            FailoverFixture.waiting("the former primary replicates from the new primary")
                     .until(() -> former.queryOne("SHOW DATABASES LIKE 'later'").isPresent());
         }
     }
@@ -124,8 +124,8 @@ class RejoinIT {
             fixture.assertThatRecovery(recovery).promoted();
             fixture.node().restart();
             former.start();
-            FailoverFixture.waiting("it is closed").until(former::isSeenReadOnly);
-            FailoverFixture.waiting("that is said")
+            FailoverFixture.waiting("the former primary is read-only").until(former::isSeenReadOnly);
+            FailoverFixture.waiting("a recovery step reports that the former primary came back writable")
                     .untilAsserted(() -> assertThat(fixture.steps(recovery))
                             .anyMatch(step -> step.contains(former.key() + " came back writable")));
 
@@ -155,7 +155,7 @@ class RejoinIT {
                     "INSERT INTO lonely.t (name, more) VALUES ('it''s', '{\"a\": 1}'), ('\u00e4', NULL)",
                     "UPDATE lonely.t SET name = CONCAT(name, '!')",
                     "DELETE FROM lonely.t WHERE id = 2");
-            FailoverFixture.waiting("it is seen again")
+            FailoverFixture.waiting("the node can reach the former primary again")
                     .until(() -> fixture.member(former).isLastCheckValid());
 
             JsonNode refused = fixture.operator().read(path(former));
@@ -171,7 +171,7 @@ class RejoinIT {
 
     private static void assertExportReplaysOnSuccessor(
             FailoverFixture fixture, SandboxServer former, SandboxServer promoted) {
-        FailoverFixture.waiting("it is listed")
+        FailoverFixture.waiting("the former primary is listed as quarantined")
                 .untilAsserted(() -> assertThat(
                                 fixture.operator().read("v2/quarantined").path("items"))
                         .singleElement()
@@ -215,7 +215,7 @@ class RejoinIT {
             former.start();
             awaitFenced(fixture, recovery, former);
             former.execute("SET GLOBAL super_read_only = 0", "CREATE DATABASE lonely");
-            FailoverFixture.waiting("that is seen")
+            FailoverFixture.waiting("the former primary is listed as quarantined")
                     .untilAsserted(() -> assertThat(
                                     fixture.operator().read("v2/quarantined").path("items"))
                             .hasSize(1));
@@ -232,7 +232,7 @@ class RejoinIT {
             former.execute("SET GLOBAL super_read_only = 0", "GRANT CLONE_ADMIN ON *.* TO quorate@'%'");
             CompletableFuture<JsonNode> rebuilt =
                     CompletableFuture.supplyAsync(() -> fixture.operator().command(path(former) + "?clone=true"));
-            FailoverFixture.waiting("it has taken the copy").until(() -> rebuilt.isDone() || !former.isRunning());
+            FailoverFixture.waiting("the clone has finished and the server has shut down").until(() -> rebuilt.isDone() || !former.isRunning());
             assertThat(rebuilt).isNotDone();
             former.start();
             rebuilt.join();
@@ -240,7 +240,7 @@ class RejoinIT {
             assertThat(isReadOnly(former)).isTrue();
             assertThat(former.queryOne("SHOW DATABASES LIKE 'lonely'")).isEmpty();
             promoted.execute("CREATE DATABASE later");
-            FailoverFixture.waiting("it follows")
+            FailoverFixture.waiting("the former primary replicates from the new primary")
                     .until(() -> former.queryOne("SHOW DATABASES LIKE 'later'").isPresent());
             fixture.awaitHealthy(promoted, 2);
             assertThat(fixture.operator().read("v2/quarantined").path("items")).isEmpty();
@@ -249,7 +249,7 @@ class RejoinIT {
 
     /** Waits until the recovery has finished fencing the server and will disconnect no more clients. */
     private static void awaitFenced(FailoverFixture fixture, RecoveryRecord recovery, SandboxServer former) {
-        FailoverFixture.waiting("it is fenced")
+        FailoverFixture.waiting("the former primary is fenced")
                 .untilAsserted(() -> assertThat(fixture.steps(recovery))
                         .anyMatch(step -> step.startsWith(former.key() + ": disconnect its clients: "))
                         .anyMatch(step -> step.startsWith(former.key() + " came back")));

@@ -167,7 +167,7 @@ final class RelocationFixture implements AutoCloseable {
     /** Asserts that all replicas replicate and receive the load's new rows, and that no server is in maintenance. */
     void assertConsistent() {
         long written = load.acknowledged() + 20;
-        await("the load goes on").atMost(TIMEOUT).until(() -> load.acknowledged() >= written);
+        await("the load writes 20 more rows").atMost(TIMEOUT).until(() -> load.acknowledged() >= written);
         servers.replicas()
                 .forEach(replica -> await(replica + " has row " + written)
                         .atMost(TIMEOUT)

@@ -69,7 +69,7 @@ class RepeatedFailureIT {
             fixture.setPromotionRule("replica1", PromotionRule.PREFER);
             fixture.primary().kill();
             List<SandboxServer> remaining = others(second, fixture);
-            FailoverFixture.waiting("the others follow " + second)
+            FailoverFixture.waiting("the other replicas replicate from " + second)
                     .pollDelay(Duration.ZERO)
                     .pollInterval(Duration.ofMillis(1))
                     .until(() -> remaining.stream().allMatch(server -> follows(server, second)));

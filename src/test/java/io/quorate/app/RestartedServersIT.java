@@ -72,7 +72,7 @@ class RestartedServersIT {
                         .contains("1");
                 SandboxTopology.awaitCaughtUp(replica, primary, TIMEOUT);
             }
-            waiting("the tag is removed")
+            waiting("the primary has no tags left")
                     .until(() -> fixture.member(primary).annotations().tags().isEmpty());
         }
     }
@@ -92,7 +92,7 @@ class RestartedServersIT {
             primary.start();
 
             fixture.awaitDiagnosis(primary, "MasterRoleNotRestored", "");
-            waiting("the record shows the restarted server")
+            waiting("the last known state of the primary shows semi-sync disabled")
                     .until(() -> !recorded(fixture).profile().semiSync().sourceEnabled());
             assertThat(LosslessSemiSync.isSourceEnabled(primary)).isFalse();
 
@@ -125,7 +125,7 @@ class RestartedServersIT {
             fixture.awaitRows(20);
 
             fixture.awaitDiagnosis(replica, "ReplicaWaitsForSemiSync", "");
-            waiting("the standstill is part of the evidence")
+            waiting("the evidence includes the stalled applier")
                     .until(() -> fixture.diagnoses().stream()
                             .filter(diagnosis -> diagnosis.key().equals(replica.key()))
                             .anyMatch(diagnosis -> diagnosis.evidence().size() > 1));

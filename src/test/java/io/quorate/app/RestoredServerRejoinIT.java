@@ -75,7 +75,7 @@ class RestoredServerRejoinIT {
                 Files.delete(a.dataFolder().resolve("auto.cnf"));
             }
             a.start();
-            FailoverFixture.waiting("the restored server is seen")
+            FailoverFixture.waiting("the node can reach the restored server")
                     .until(() -> fixture.member(a).isLastCheckValid());
             String rejoin = "rejoin/" + path(a) + "/" + path(b);
 

@@ -127,7 +127,7 @@ public final class RetryingWriter implements AutoCloseable {
             Thread.currentThread().interrupt();
         }
         if (thread.isAlive()) {
-            throw new IllegalStateException("a row is not answered");
+            throw new IllegalStateException("the last insert did not return before the stop timeout");
         }
     }
 
@@ -141,7 +141,7 @@ public final class RetryingWriter implements AutoCloseable {
                 missing.remove(rows.getLong(1));
             }
         } catch (SQLException e) {
-            throw new IllegalStateException(server + " does not tell its rows", e);
+            throw new IllegalStateException(server + ": cannot read the writer's rows", e);
         }
         return missing;
     }

@@ -30,7 +30,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** A server that returns with more or fewer transactions than the others is not mistaken for an equal one. */
+/** The node notices when a server returns with more or fewer transactions than the rest of its cluster. */
 @Tag("long")
 class ReturningServersIT {
 
@@ -125,7 +125,7 @@ class ReturningServersIT {
             waiting("the old primary is read-only").until(s.a::isSeenReadOnly);
             boolean isOnSuccessor = ServerInspector.of(promoted).hasRow(-1);
             assertThat(acknowledged.orTimeout(100, TimeUnit.SECONDS).join() && !isOnSuccessor)
-                    .as("acknowledged and lost")
+                    .as("the commit was acknowledged but is missing on the successor")
                     .isFalse();
             assertCode(s.fixture.operator().read("rejoin/" + path(s.a)), isOnSuccessor ? "OK" : "ERROR");
         }
@@ -306,7 +306,7 @@ class ReturningServersIT {
         });
         client.setDaemon(true);
         client.start();
-        waiting("the commit waits")
+        waiting("the commit waits for a semi-sync acknowledgement")
                 .until(() -> s.a.queryOne(
                                 "SELECT id FROM information_schema.processlist WHERE state LIKE '%semi-sync ACK%'")
                         .isPresent());

@@ -96,7 +96,7 @@ class RowsAfterRoleChangesIT {
     void aPrivilegedWriterLeavesNoExtraRowsOnTheOldPrimary() {
         try (ThreeServers s = ThreeServers.of(MYSQL_8_0)) {
             CompletableFuture<Integer> acknowledged = CompletableFuture.supplyAsync(() -> writeUntilRefused(s.a));
-            waiting("root writes").until(() -> ServerInspector.of(s.b).hasRow(-10));
+            waiting("the root account's rows reach the replica").until(() -> ServerInspector.of(s.b).hasRow(-10));
 
             s.takeOver(s.a, s.b);
 

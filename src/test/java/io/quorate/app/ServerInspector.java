@@ -56,7 +56,7 @@ final class ServerInspector {
                 : server.queryOne("SELECT @@super_read_only").equals(Optional.of("1"));
     }
 
-    /** Counts the {@link WriteLoad} rows with an ID up to this number. */
+    /** Counts the {@link WriteLoad} rows with an ID up to the given ID. */
     long rowsUpTo(long number) {
         return Long.parseLong(server.queryOne("SELECT COUNT(*) FROM " + WriteLoad.TABLE + " WHERE id <= " + number)
                 .orElseThrow());

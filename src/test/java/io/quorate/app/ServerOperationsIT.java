@@ -105,7 +105,7 @@ class ServerOperationsIT {
         try (RelocationFixture fixture = RelocationFixture.start(distribution, builder -> builder.replicas(2))) {
             SandboxServer broken = fixture.server("replica1");
             fixture.server("primary").execute("CREATE DATABASE work", "CREATE TABLE work.t (id INT PRIMARY KEY)");
-            await("the table is there")
+            await("the replica has the table")
                     .atMost(TIMEOUT)
                     .until(() -> broken.queryOne("SHOW TABLES IN work").isPresent());
             causeDuplicateKeyError(fixture, distribution);
@@ -221,7 +221,7 @@ class ServerOperationsIT {
             SandboxServer primary = fixture.server("primary");
             fixture.command("enable-semi-sync-replica/%s", "replica1");
             fixture.command("enable-semi-sync-master/%s", "primary");
-            await("the primary waits for its replica")
+            await("the primary has one semi-sync replica")
                     .atMost(TIMEOUT)
                     .until(() -> primary.queryColumn("SHOW GLOBAL STATUS LIKE 'Rpl_semi_sync_master_clients'", "Value")
                             .orElse("")
@@ -252,7 +252,7 @@ class ServerOperationsIT {
             replica.execute("SET GLOBAL super_read_only = 1");
             fixture.command("enable-semi-sync-replica/%s", "replica1");
             fixture.command("enable-semi-sync-master/%s", "primary");
-            await("the primary waits for its replica")
+            await("the primary has one semi-sync replica")
                     .atMost(TIMEOUT)
                     .until(() -> primary.queryColumn("SHOW GLOBAL STATUS LIKE 'Rpl_semi_sync_source_clients'", "Value")
                             .orElse("")

@@ -86,7 +86,7 @@ class StallIT {
                     fixture,
                     () -> waiting("the forced reconnects fail")
                             .until(() -> replicas.stream().allMatch(replica -> isWaitingToRetry(fixture, replica))));
-            waiting("the timeout is restored")
+            waiting("slave_net_timeout is restored")
                     .untilAsserted(() -> assertThat(replicas)
                             .allSatisfy(replica -> assertThat(replica.queryOne("SELECT @@global.slave_net_timeout"))
                                     .contains("60")));

@@ -68,7 +68,7 @@ class StuckReplicaIT {
                     fixture.awaitRows(20);
                     fixture.load().stop();
                     Optional<String> end = fixture.primary().queryColumn("SHOW MASTER STATUS", "Position");
-                    waiting("both have received all rows")
+                    waiting("both replicas have received all rows")
                             .until(() -> Stream.of(preferred, other)
                                     .allMatch(replica -> replica.replication()
                                             .status("Read_Source_Log_Pos")
@@ -224,7 +224,7 @@ class StuckReplicaIT {
             hung.resume();
 
             fixture.assertThatRecovery(recovery).isFollowedByAll();
-            waiting("its downtime ends")
+            waiting("the downtime of the resumed replica ends")
                     .until(() -> !fixture.node()
                             .readModel()
                             .state()
@@ -253,7 +253,7 @@ class StuckReplicaIT {
             }
             fixture.load().stop();
             long rows = fixture.load().acknowledged();
-            waiting("all rows arrive").until(() -> ServerInspector.of(locked).rowsUpTo(rows) == rows);
+            waiting("the unlocked replica has all rows").until(() -> ServerInspector.of(locked).rowsUpTo(rows) == rows);
         }
     }
 
@@ -272,7 +272,7 @@ class StuckReplicaIT {
             fixture.primary()
                     .execute("INSERT INTO app.wide WITH RECURSIVE n (i) AS (SELECT 1 UNION ALL SELECT i + 1 FROM n"
                             + " WHERE i < 100) SELECT i, REPEAT('x', 1000000) FROM n");
-            waiting("the transaction is on its way")
+            waiting("the locked replica has started to receive the transaction")
                     .pollInterval(Duration.ofMillis(2))
                     .until(() ->
                             !locked.replication().status("Read_Source_Log_Pos").equals(before));

@@ -44,7 +44,7 @@ class SwitchesIT {
         try (FailoverFixture fixture = start(Map.of())) {
             InstanceKey primary = fixture.primary().key();
             fixture.awaitView(
-                    "it is certain which cluster this is", view -> view.id().isPresent());
+                    "the cluster has an ID", view -> view.id().isPresent());
             fixture.operator().command("begin-cluster-downtime/" + primary + "/tester/upgrade/1h");
 
             fixture.primary().kill();
@@ -62,7 +62,7 @@ class SwitchesIT {
             fixture.operator().command("recover/" + primary.host() + "/" + primary.port());
             RecoveryRecord recovery = fixture.awaitRecovery();
             fixture.assertThatRecovery(recovery).isFollowedByAll();
-            FailoverFixture.waiting("the downtime holds for the new primary's cluster")
+            FailoverFixture.waiting("the downtime applies to the new primary's cluster")
                     .until(() -> fixture.operator()
                             .read("v2/clusters/" + recovery.successor().orElseThrow() + "/downtime")
                             .path("reason")

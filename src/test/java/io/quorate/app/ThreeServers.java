@@ -12,7 +12,7 @@ import io.quorate.sandbox.TopologyBuilder;
 import java.util.Map;
 import java.util.function.UnaryOperator;
 
-/** An idle primary {@code a} with the replicas {@code b} and {@code c}, and the role changes that tests ask for. */
+/** An idle primary with two replicas, and helpers for failovers, takeovers and rejoins. The fields name each server's initial role. */
 final class ThreeServers implements AutoCloseable {
 
     private static final Map<String, ?> SETTINGS =
@@ -86,7 +86,7 @@ final class ThreeServers implements AutoCloseable {
     /** Starts a server that is down, and asks for its rejoin once the node sees it. */
     JsonNode startAndRejoin(SandboxServer server) {
         server.start();
-        waiting(server + " is seen again").until(() -> fixture.member(server).isLastCheckValid());
+        waiting(server + " is reachable again").until(() -> fixture.member(server).isLastCheckValid());
         fixture.awaitProbeRounds(2);
         return fixture.operator().read("rejoin/" + path(server));
     }

@@ -198,7 +198,7 @@ class UnappliedRelayLogsIT {
             StallableLink link = s.a.link().orElseThrow();
             link.slowBy(Duration.ofMillis(50));
             s.a.execute("INSERT INTO app.large SELECT seq, REPEAT('x', 20000) FROM app.seq_1_to_1000");
-            waiting("the transaction is on its way").until(() -> readPosition(s.b) > start + 50_000);
+            waiting("the replica has received part of the transaction").until(() -> readPosition(s.b) > start + 50_000);
             s.a.kill();
             link.cut();
 

@@ -18,7 +18,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
-/** Replicas that were given their account by START REPLICA. MySQL forgets it when the I/O thread stops. */
+/** Replicas that were given their account by START REPLICA. MySQL discards that account when the I/O thread stops. */
 class UnstoredAccountIT {
 
     private static final Duration TIMEOUT = Duration.ofSeconds(60);

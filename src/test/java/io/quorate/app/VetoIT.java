@@ -39,8 +39,8 @@ class VetoIT {
                     .anySatisfy(reason -> assertThat(reason).contains("7").contains("the office is closed"));
             fixture.assertReplicasUntouched();
             assertThat(folder.resolve("next")).doesNotExist();
-            FailoverFixture.waiting("the hook after a failure runs").until(() -> Files.exists(hookOutput));
-            FailoverFixture.waiting("it is told what failed")
+            FailoverFixture.waiting("PostUnsuccessfulFailoverProcesses has run").until(() -> Files.exists(hookOutput));
+            FailoverFixture.waiting("the hook has written the failure type and the failed port")
                     .until(() -> Files.readString(hookOutput)
                             .equals("DeadMaster " + fixture.primary().port() + "\n"));
         }

@@ -43,7 +43,7 @@ public final class WriteLoad implements AutoCloseable {
             load.writer.start();
             return load;
         } catch (SQLException e) {
-            throw new IllegalStateException("no load on " + primary, e);
+            throw new IllegalStateException("cannot start the write load on " + primary, e);
         }
     }
 
@@ -75,7 +75,7 @@ public final class WriteLoad implements AutoCloseable {
             Thread.currentThread().interrupt();
         }
         if (writer.isAlive()) {
-            throw new IllegalStateException("an insertion is not answered");
+            throw new IllegalStateException("the last insert did not return before the stop timeout");
         }
     }
 

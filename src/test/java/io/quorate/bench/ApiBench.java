@@ -90,11 +90,11 @@ public final class ApiBench {
         Report.begin("The API: " + CLUSTERS * FleetServer.CLUSTER_SIZE + " servers in " + CLUSTERS
                 + " clusters; changes of " + CLIENTS + " clients on 3 nodes");
         if (!which.equals("changes")) {
-            bench.measureReads("view that stands still", 0);
-            bench.measureReads(REFRESHED_CLUSTERS + " clusters seen anew each second", REFRESHED_CLUSTERS);
+            bench.measureReads("static view", 0);
+            bench.measureReads(REFRESHED_CLUSTERS + " clusters refreshed each second", REFRESHED_CLUSTERS);
         }
         if (!which.equals("reads")) {
-            bench.measureChanges("with an audit record of each", true);
+            bench.measureChanges("with audit records", true);
             bench.measureChanges("without audit", false);
         }
         Report.line("load average after: %s", Machine.load());
@@ -152,7 +152,7 @@ public final class ApiBench {
                 return Integer.parseInt(line);
             }
         }
-        throw new IOException("the server ended before it listened");
+        throw new IOException("the server exited before it printed its port");
     }
 
     private static Connection readConnection(int port, String path) throws IOException {

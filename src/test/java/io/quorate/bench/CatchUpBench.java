@@ -36,12 +36,12 @@ public final class CatchUpBench {
                 KeyValueLoad.run(Kind.WRITE, CLIENTS, Duration.ofSeconds(2), () -> new HraftdConnection(leader.http()));
             }
             long target = raftStat(leader, "commit_index");
-            Report.line("entries written meanwhile: %d", target - before);
+            Report.line("entries written while the node was down: %d", target - before);
             long began = System.nanoTime();
             lagging.start();
-            Waiting.until("it answers", () -> lagging.get("/api/raft-state").isPresent());
+            Waiting.until("the restarted node responds", () -> lagging.get("/api/raft-state").isPresent());
             double firstResponseMillis = (System.nanoTime() - began) / 1e6;
-            Waiting.until("it caught up", () -> raftStat(lagging, "applied_index") >= target);
+            Waiting.until("the restarted node has caught up", () -> raftStat(lagging, "applied_index") >= target);
             Report.line("first answer over HTTP after: %.0f ms", firstResponseMillis);
             Report.line("all applied after: %.0f ms", (System.nanoTime() - began) / 1e6);
             Report.line("its snapshot is at entry %s", RaftStats.stat(lagging, "last_snapshot_index"));

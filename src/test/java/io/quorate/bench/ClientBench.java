@@ -49,7 +49,7 @@ public final class ClientBench {
             }
             Series series =
                     new Series(times.stream().mapToDouble(Double::doubleValue).toArray());
-            Report.line("from then on: %s ms", series.summary("%.0f"));
+            Report.line("with a CDS archive: %s ms", series.summary("%.0f"));
             Report.line("load average after: %s", Machine.load());
         } finally {
             server.stop(0);
@@ -72,7 +72,7 @@ public final class ClientBench {
         int code = process.waitFor();
         double millis = (System.nanoTime() - begin) / 1e6;
         if (code != 0 || !output.equals("db1:3306\n")) {
-            throw new IllegalStateException("quorate-client ended with " + code + " and said: " + output);
+            throw new IllegalStateException("quorate-client exited with " + code + " and printed: " + output);
         }
         return millis;
     }
@@ -87,7 +87,7 @@ public final class ClientBench {
             }
             Waiting.pause(Duration.ofMillis(100));
         }
-        throw new IllegalStateException("the classes were not laid out within " + CDS_ARCHIVE_TIMEOUT);
+        throw new IllegalStateException("the CDS archive was not created within " + CDS_ARCHIVE_TIMEOUT);
     }
 
     private static void delete(Path folder) throws IOException {

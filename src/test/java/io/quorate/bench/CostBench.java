@@ -75,7 +75,7 @@ public final class CostBench {
         if (args.length > 2) {
             bench.homes.put("other", Path.of(args[2]).toAbsolutePath());
         }
-        Report.begin("What a change costs the nodes of a group");
+        Report.begin("Cost of one change on the leader and a follower");
         bench.run();
         Report.line("load average after: %s", Machine.load());
     }
@@ -126,7 +126,7 @@ public final class CostBench {
 
     private void report(String figure, String home) {
         Report.line(
-                "%-32s %-6s leader %.3f ms of processor, %.1f sleeps, %.1f kB written; follower %.3f ms, %.1f, %.1f kB;"
+                "%-32s %-6s leader %.3f ms CPU, %.1f context switches, %.1f kB written; follower %.3f ms, %.1f, %.1f kB;"
                         + " p50 %.2f ms, p99 %.2f ms",
                 figure,
                 home,

@@ -126,8 +126,8 @@ public final class DisturbedBench {
 
     private synchronized void report(ReadModel readModel, WriteLoad load, SandboxServer primary, long failingMillis) {
         Report.line("stalls: %d", stalls.get());
-        Report.line("time in which the primary looked dead to us: %.0f s", failingMillis / 1000.0);
-        Report.line("rows written meanwhile: %d", load.acknowledged());
+        Report.line("time in which the node could not reach the primary: %.0f s", failingMillis / 1000.0);
+        Report.line("rows written: %d", load.acknowledged());
         Report.line("detections registered (each at most once an hour): %s", detections);
         Report.line("recoveries: %d (must be 0)", recoveries.get());
         Report.line(

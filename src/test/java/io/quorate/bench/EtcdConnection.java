@@ -34,7 +34,7 @@ final class EtcdConnection implements KeyValueConnection {
         field(message, KEY, key);
         byte[] answer = connection.call(range, message.toByteArray());
         if (!new String(answer, StandardCharsets.ISO_8859_1).contains(key)) {
-            throw new IOException("key " + key + " is not there");
+            throw new IOException("key " + key + " does not exist");
         }
     }
 

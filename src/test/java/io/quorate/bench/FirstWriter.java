@@ -64,7 +64,7 @@ final class FirstWriter implements AutoCloseable {
             }
             LockSupport.parkNanos(PAUSE.toNanos());
         }
-        throw new TimeoutException("no replica took a write");
+        throw new TimeoutException("no replica accepted a write");
     }
 
     private boolean canWrite(Connection connection) {
@@ -80,7 +80,7 @@ final class FirstWriter implements AutoCloseable {
         for (int i = 0; i < connections.size(); i++) {
             while (i != promoted && !hasRow(connections.get(i))) {
                 if (System.nanoTime() > deadline) {
-                    throw new TimeoutException(replicas.get(i) + " does not get the row");
+                    throw new TimeoutException(replicas.get(i) + " did not replicate the row");
                 }
                 LockSupport.parkNanos(PAUSE.toNanos());
             }

@@ -32,9 +32,9 @@ import java.util.stream.Stream;
  * <p>Arguments, each as {@code name=value}:
  *
  * <ul>
- *   <li>{@code servers} (1000); {@code nodes} (1), of which several share probes and vote
+ *   <li>{@code servers} (1000); {@code nodes} (1); several nodes share probes and vote
  *   <li>{@code warmup} (25) and {@code seconds} (15) of the steady state
- *   <li>{@code mass} (0): kill so many simulated primaries at once instead
+ *   <li>{@code mass} (0): kill this many simulated primaries at once instead
  *   <li>{@code jdk}: the nodes' JDK, by default this one
  *   <li>{@code flags}: start the nodes from this class path with these JVM flags, and not with {@code bin/quorate}
  *   <li>{@code log}: a file for the leader's output

@@ -33,10 +33,10 @@ public final class FleetFailoverBench {
             }
             Series single = series(alone.subList(1, ALONE));
             Series together = series(clusters.kill(count));
-            Report.line("one alone, median (min to max): %s ms", single.summary("%.0f"));
-            Report.line("together, median (min to max): %s ms", together.summary("%.0f"));
+            Report.line("single failure, median (min to max): %s ms", single.summary("%.0f"));
+            Report.line("simultaneous failures, median (min to max): %s ms", together.summary("%.0f"));
             Report.line(
-                    "the slowest takes %.1f times as long as one alone; load average after: %s",
+                    "the slowest takes %.1f times as long as a single failure; load average after: %s",
                     together.max() / single.median(), Machine.load());
         }
         System.exit(0);

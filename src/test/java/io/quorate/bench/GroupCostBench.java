@@ -28,7 +28,7 @@ public final class GroupCostBench {
     public static void main(String[] args) throws IOException {
         int keys = args.length > 0 ? Integer.parseInt(args[0]) : 100_000;
         int seconds = args.length > 1 ? Integer.parseInt(args[1]) : 30;
-        Report.begin("Cost of a group of 3 nodes");
+        Report.begin("Cost of a Raft cluster of 3 nodes");
         memory(keys, KeyValueBench.options());
         traffic(seconds, KeyValueBench.options());
         Report.line("load average after: %s", Machine.load());

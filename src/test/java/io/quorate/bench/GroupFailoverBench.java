@@ -19,7 +19,7 @@ public final class GroupFailoverBench {
         int runs = args.length > 0 ? Integer.parseInt(args[0]) : 20;
         ServerDistribution distribution =
                 args.length > 1 ? ServerDistribution.valueOf(args[1]) : ServerDistribution.MYSQL_8_0;
-        Report.begin("Failover of " + distribution + " by a group of three nodes, 1+3, default settings");
+        Report.begin("Failover of " + distribution + " by three Raft nodes, 1+3, default settings");
         double[] millis = new double[runs];
         try (Sandbox sandbox = Sandbox.open(message -> {})) {
             Soak.killPrimaries(sandbox, distribution, runs + 1, round -> {

@@ -58,8 +58,8 @@ public final class IntermediateBench {
     private static void measure(Sandbox sandbox, ServerDistribution distribution, boolean withSibling, int runs)
             throws SQLException, TimeoutException {
         Report.line(
-                "%s: milliseconds until a row written after the signal is on all, and of the recovery itself",
-                withSibling ? "Below its sibling" : "No sibling: one takes its place");
+                "%s: milliseconds until a row written after the signal is on all replicas, and duration of the recovery",
+                withSibling ? "Below its sibling" : "No sibling: one of its replicas is promoted");
         List<Run> all = new ArrayList<>();
         for (int i = 0; i <= runs; i++) {
             Run run = run(sandbox, distribution, withSibling);
@@ -116,8 +116,8 @@ public final class IntermediateBench {
             for (Connection connection : leafConnections) {
                 while (!hasMarkerRow(connection)) {
                     if (System.nanoTime() - signalled > Waiting.TIMEOUT.toNanos()) {
-                        Report.line("The node says: %s", node.operator().diagnoses());
-                        throw new TimeoutException("a replica does not get the row");
+                        Report.line("The node's analysis: %s", node.operator().diagnoses());
+                        throw new TimeoutException("a replica did not replicate the row");
                     }
                     Waiting.pause(Duration.ofMillis(2));
                 }

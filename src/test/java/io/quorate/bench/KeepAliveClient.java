@@ -48,13 +48,13 @@ final class KeepAliveClient implements AutoCloseable {
             if (header.regionMatches(true, 0, "content-length:", 0, 15)) {
                 length = Integer.parseInt(header.substring(15).trim());
             } else if (header.toLowerCase(Locale.ROOT).startsWith("transfer-encoding")) {
-                throw new IOException("the answer does not tell its length");
+                throw new IOException("the response has no Content-Length");
             }
         }
         for (int left = length; left > 0; ) {
             int count = in.read(scratch, 0, Math.min(left, BUFFER));
             if (count < 0) {
-                throw new IOException("the answer ends early");
+                throw new IOException("the response body is truncated");
             }
             left -= count;
         }

@@ -61,7 +61,7 @@ final class NodeProcess implements AutoCloseable {
             if (!process.isAlive() || System.nanoTime() > deadline) {
                 String log = Files.readString(folder.resolve("log"));
                 close();
-                throw new IOException("the node does not become healthy; it said:\n" + log);
+                throw new IOException("the node did not become healthy; its log:\n" + log);
             }
             Waiting.pause(Duration.ofMillis(5));
         }

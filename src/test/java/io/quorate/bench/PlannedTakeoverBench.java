@@ -63,7 +63,7 @@ public final class PlannedTakeoverBench {
             Waiting.until("the load runs again", () -> writer.rows() > after + 50);
             double outage = writer.takeLongestGap().toNanos() / 1e6;
             Report.line(
-                    "%-8s outage %6.1f ms, whole takeover %6.0f ms, longest break before %5.1f ms%s",
+                    "%-8s outage %6.1f ms, whole takeover %6.0f ms, longest gap before %5.1f ms%s",
                     i < 0 ? "warm-up" : "run " + (i + 1),
                     outage,
                     took,
@@ -78,7 +78,7 @@ public final class PlannedTakeoverBench {
         }
         writer.stop();
         Report.line(
-                "writer's outage, median (min to max): %s ms, p95 %.1f ms, to reach: 150; whole: %s ms; load average"
+                "writer's outage, median (min to max): %s ms, p95 %.1f ms, target: 150; whole: %s ms; load average"
                         + " after: %s",
                 new Series(outages).summary("%.1f"),
                 p95(outages),

@@ -12,7 +12,7 @@ import java.util.stream.Stream;
  * barely depend on other load on the machine. JIT compiler threads are excluded because compilation is a startup cost.
  *
  * @param cpuMillis CPU time
- * @param sleeps voluntary context switches
+ * @param contextSwitches voluntary context switches
  * @param writtenBytes bytes written to storage
  */
 record ProcessCost(double cpuMillis, double sleeps, double writtenBytes) {
@@ -34,7 +34,7 @@ record ProcessCost(double cpuMillis, double sleeps, double writtenBytes) {
                             .sum(),
                     number(text(process.resolve("io")), WRITTEN));
         } catch (IOException e) {
-            throw new UncheckedIOException("process " + pid + " cannot be looked at", e);
+            throw new UncheckedIOException("process " + pid + " cannot be read from /proc", e);
         }
     }
 

@@ -60,9 +60,9 @@ public final class RelocateBench {
             }
         }
         Report.line(
-                "relocate of one replica, median (min to max): %s ms, to reach: 250", new Series(one).summary("%.0f"));
+                "relocate of one replica, median (min to max): %s ms, target: 250", new Series(one).summary("%.0f"));
         Report.line(
-                "relocate-replicas of %d, median (min to max): %s ms, to reach: 600; load average after: %s",
+                "relocate-replicas of %d, median (min to max): %s ms, target: 600; load average after: %s",
                 REPLICAS - 1, new Series(many).summary("%.0f"), Machine.load());
     }
 

@@ -25,7 +25,7 @@ public final class SimulationBench {
         SeedSeries series = SeedSeries.run(first, seeds, threads);
 
         Report.line("%s", series);
-        Report.line("seeds a second to reach: 20; load average after: %s", Machine.load());
+        Report.line("target in seeds per second: 20; load average after: %s", Machine.load());
         series.failureReport().ifPresent(System.out::println);
         System.exit(series.failureReport().isPresent() ? 1 : 0);
     }

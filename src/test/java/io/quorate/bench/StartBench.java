@@ -21,7 +21,7 @@ public final class StartBench {
         int runs = args.length > 0 ? Integer.parseInt(args[0]) : 10;
         Report.begin("Start of bin/quorate server, empty SQLite database");
         try (NodeProcess first = NodeProcess.start(List.of())) {
-            Report.line("first start, which may build and lay out classes: %.0f ms", first.millisToHealthy());
+            Report.line("first start, which may build the jar and the CDS archive: %.0f ms", first.millisToHealthy());
         }
         List<Double> times = new ArrayList<>();
         List<Double> memory = new ArrayList<>();

@@ -130,6 +130,6 @@ public final class TakeoverBench {
             }
             Waiting.pause(PAUSE);
         }
-        throw new IOException("nobody leads");
+        throw new IOException("no node became the leader");
     }
 }

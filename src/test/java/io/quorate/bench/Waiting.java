@@ -21,7 +21,7 @@ final class Waiting {
         long deadline = System.nanoTime() + TIMEOUT.toNanos();
         while (!condition.getAsBoolean()) {
             if (System.nanoTime() > deadline) {
-                throw new TimeoutException("waited " + TIMEOUT.toSeconds() + " s in vain: " + description);
+                throw new TimeoutException("waited " + TIMEOUT.toSeconds() + " s without success for: " + description);
             }
             pause(POLL_INTERVAL);
         }

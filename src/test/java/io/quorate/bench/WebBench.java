@@ -8,7 +8,7 @@ import java.util.stream.DoubleStream;
  * Time from navigation to the first painted frame that shows the fleet, in headless Chromium with an empty cache. The
  * node serves a synthetic view of 1,000 servers on loopback.
  *
- * <p>Argument: page loads per figure (10), after three that warm the node up.
+ * <p>Argument: page loads per measurement (10), after three that warm the node up.
  */
 public final class WebBench {
 

@@ -203,7 +203,7 @@ class CommandLineTest {
         assertThat(run("recover", "db1", "--plan", "a1")).isEqualTo(2);
         assertThat(terminal.stderr()).contains("recover does not support --plan; nothing was done");
         assertThat(run("relocate", "db2", "db3", "--plan", "a1")).isZero();
-        assertThat(run("relocate", "db2", "db3", "--plan")).as("which one?").isZero();
+        assertThat(run("relocate", "db2", "db3", "--plan")).as("--plan without an ID runs as a dry run").isZero();
         assertThat(node.paths())
                 .containsExactly(
                         "relocate/db2/3306/db3/3306?dryRun=true",

@@ -67,6 +67,6 @@ class OldLinesTest {
             assertThat(terminal.stdout().replace("\n", ";"))
                     .isEqualTo(output.replace("{api}", node.address() + "/api"));
         }
-        assertThat(terminal.stderr().isEmpty()).as("says why, or nothing").isEqualTo(code == 0);
+        assertThat(terminal.stderr().isEmpty()).as("stderr is empty exactly when the exit code is 0").isEqualTo(code == 0);
     }
 }

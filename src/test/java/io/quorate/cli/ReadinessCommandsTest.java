@@ -119,7 +119,7 @@ class ReadinessCommandsTest {
                                               reload them (SIGHUP)
                 """);
         assertThat(terminal.stdout())
-                .as("open gates name what governs them, too")
+                .as("checks that pass also name their setting")
                 .contains("\n  ok  global_switch    recoveries are enabled (disable-global-recoveries)\n");
         assertThat(terminal.stdout()).endsWith("\n\nNo recovery of orders is recorded");
         assertThat(terminal.stdout().lines()).allMatch(line -> line.length() <= 80);

@@ -74,7 +74,7 @@ class ZshCompletionTest {
                 .redirectErrorStream(true)
                 .redirectOutput(output.toFile())
                 .start();
-        assertThat(zsh.waitFor(60, TimeUnit.SECONDS)).as("zsh ends").isTrue();
+        assertThat(zsh.waitFor(60, TimeUnit.SECONDS)).as("zsh exits within 60 seconds").isTrue();
         assertThat(Files.readString(output, StandardCharsets.UTF_8)).contains(expected);
     }
 }

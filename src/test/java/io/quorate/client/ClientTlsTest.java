@@ -88,7 +88,7 @@ class ClientTlsTest {
                     folder.resolve(name + ".key"),
                     "-----BEGIN PRIVATE KEY-----\n" + pem + "\n-----END PRIVATE KEY-----\n");
         } catch (GeneralSecurityException e) {
-            throw new AssertionError("the store that was just made cannot be read", e);
+            throw new AssertionError("cannot read the generated key store", e);
         }
     }
 

@@ -96,14 +96,14 @@ class AddressChangeIT {
 
     private static void assertRequestsAreForwardedToNewAddress(ClusterNode moved, ClusterNode third) {
         String name = NAMES.get(moved.number()) + ":" + NETWORK.raftPort();
-        group.await("the leader hands over to " + name, () -> {
+        group.await("leadership is transferred to " + name, () -> {
             if (!moved.isLeader()) {
                 third.request("POST", "/api/v2/raft/transfer/" + name, "", "");
             }
             return moved.isLeader();
         });
         group.await(
-                third + " passes requests on to " + name,
+                third + " forwards requests to " + name,
                 () -> third.get("/api/headers?consistency=leader")
                         .filter(response -> response.isOk() && response.body().contains("X-Quorate-Forwarded"))
                         .isPresent());

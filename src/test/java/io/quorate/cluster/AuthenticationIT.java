@@ -64,7 +64,7 @@ class AuthenticationIT {
      */
     private static Response request(ClusterNode node, String method, String path, String headers, String body) {
         Deque<Response> responses = new ArrayDeque<>();
-        GROUP.await(node + " knows who leads", () -> {
+        GROUP.await(node + " knows the leader", () -> {
             responses.add(requestOnce(node, method, path, headers, body));
             return responses.getLast().status() != 503;
         });
@@ -83,8 +83,8 @@ class AuthenticationIT {
     @Order(1)
     void aFollowerForwardsAnAuthenticatedWriteExactlyOnce() {
         String user = PlainHttp.basic(USER, PASSWORD);
-        // The first leader writes a name for the new store, which also increments the revision.
-        GROUP.await("the store has a name", () -> keys().contains("\"quorate/series\""));
+        // The first leader writes the key quorate/series, which also increments the revision.
+        GROUP.await("the key quorate/series exists", () -> keys().contains("\"quorate/series\""));
         long revision = revision();
         for (ClusterNode follower : followers()) {
             Response written = request(follower, "POST", "/hraftd/key", user, "{\"by\":\"" + follower.number() + "\"}");
@@ -165,7 +165,7 @@ class AuthenticationIT {
                                 List.of("http://" + GROUP.node(0).http().getHostString() + ":" + NETWORK.httpPort())))
                 .set("RaftJoinTimeoutSeconds", "8");
         newcomer.start();
-        GROUP.await(newcomer + " ends", () -> !newcomer.isRunning());
+        GROUP.await(newcomer + " exits", () -> !newcomer.isRunning());
         assertThat(newcomer.process().exitValue()).isEqualTo(1);
         assertThat(newcomer.logOutput())
                 .contains("(refused: the credentials are missing or wrong)")
@@ -173,8 +173,8 @@ class AuthenticationIT {
 
         newcomer.file().set("HTTPAuthPassword", NodeFile.text(PASSWORD)).set("RaftJoinTimeoutSeconds", "60");
         newcomer.start();
-        GROUP.await("it is let in", () -> RaftStats.voters(GROUP.leaderAmong(members())) == 4);
-        GROUP.await("it is healthy", newcomer::isHealthy);
+        GROUP.await("the joining node is a voter", () -> RaftStats.voters(GROUP.leaderAmong(members())) == 4);
+        GROUP.await("the joining node is healthy", newcomer::isHealthy);
     }
 
     @Test

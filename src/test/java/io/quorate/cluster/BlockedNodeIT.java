@@ -44,7 +44,7 @@ class BlockedNodeIT {
                 NodeGroup group = NodeGroup.of(network, withBlockedOutput().with("RaftEnabled", "false"))) {
             ClusterNode node = group.node(0);
             node.start();
-            await(group, "the node reports its output", () -> problemCodes(node).contains("log_output_blocked"));
+            await(group, "the node reports log_output_blocked", () -> problemCodes(node).contains("log_output_blocked"));
             assertThat(status(node, "/api/health")).isEqualTo(200);
 
             node.terminate();
@@ -102,7 +102,7 @@ class BlockedNodeIT {
                 disk.freeze();
                 await(
                         group,
-                        "the node reports its disk",
+                        "the node reports journal_unwritable",
                         () -> problemCodes(node).contains("journal_unwritable"));
                 assertThat(status(node, "/api/health")).isEqualTo(500);
                 disk.thaw();

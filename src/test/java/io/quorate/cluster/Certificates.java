@@ -32,7 +32,7 @@ public record Certificates(Path folder) {
         openssl(arguments);
     }
 
-    /** @param subject the subject alternative name in openssl's syntax, such as {@code IP:127.0.0.1} */
+    /** @param subjectAltName the subject alternative name in openssl's syntax, such as {@code IP:127.0.0.1} */
     public Issued certificate(String authority, String name, String subject) throws IOException, InterruptedException {
         List<String> request = new ArrayList<>(List.of("req", "-subj", "/CN=" + name));
         request.addAll(NEW_KEY);

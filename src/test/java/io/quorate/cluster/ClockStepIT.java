@@ -218,7 +218,7 @@ class ClockStepIT {
         }
         await(
                 group,
-                "the primary would be replaced",
+                "the leader reports that it could replace the primary",
                 () -> why(group.leader()).at("/primary/isRepaired").asBoolean());
     }
 

@@ -37,7 +37,7 @@ public final class ClusterNode {
 
     /**
      * @param folder the working directory, which also holds the process's output
-     * @param data the directory of the database and the Raft log
+     * @param dataFolder the directory of the database and the Raft log
      * @param file the configuration file, if the node has one
      * @param command the full command line
      */
@@ -74,7 +74,7 @@ public final class ClusterNode {
 
     /** The configuration file. Changes take effect at the next start. */
     NodeFile file() {
-        return file.orElseThrow(() -> new IllegalStateException(this + " is told everything on its command line"));
+        return file.orElseThrow(() -> new IllegalStateException(this + " has no configuration file"));
     }
 
     void setHttpHost(String host) {
@@ -160,19 +160,19 @@ public final class ClusterNode {
         try {
             if (!process().waitFor(EXIT_TIMEOUT_SECONDS, TimeUnit.SECONDS)) {
                 process().destroyForcibly();
-                throw new IllegalStateException("node " + number + " does not end; it said:\n" + logOutput());
+                throw new IllegalStateException("node " + number + " did not exit; its output:\n" + logOutput());
             }
             return process().exitValue();
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
-            throw new IllegalStateException("interrupted while node " + number + " ended", e);
+            throw new IllegalStateException("interrupted while node " + number + " was exiting", e);
         }
     }
 
     /** Deletes all stored data, as if the disk had been replaced. */
     public void wipe() {
         if (isRunning()) {
-            throw new IllegalStateException("node " + number + " still runs");
+            throw new IllegalStateException("node " + number + " must be stopped before it is wiped");
         }
         Folders.empty(data);
     }

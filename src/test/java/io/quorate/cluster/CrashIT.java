@@ -88,7 +88,7 @@ class CrashIT {
             wiped.start();
             GROUP.awaitHealthy();
             GROUP.await(
-                    wiped + " is replaced by itself, and a voter again",
+                    wiped + " is readmitted as a voter",
                     () -> RaftStats.configurationIndex(GROUP.leader()) > before
                             && RaftStats.voters(GROUP.leader()) == 3);
             List<ClusterNode> others = GROUP.others(wiped);

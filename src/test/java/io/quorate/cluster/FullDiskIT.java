@@ -68,7 +68,7 @@ class FullDiskIT {
     /** The clients keep writing, so the node soon hits the full disk. */
     private void fillDiskAndAwaitExit(NodeGroup group, ClusterNode node) {
         disks.get(node.number()).fill();
-        group.await(node + " ends", () -> !node.isRunning());
+        group.await(node + " exits", () -> !node.isRunning());
         assertThat(node.process().exitValue()).isNotZero();
         assertThat(node.logOutput()).containsIgnoringCase("disk is full");
     }

@@ -156,7 +156,7 @@ class GettingStartedIT {
         Path outputFile = directory.resolve("command.log");
         Process process = start(command, outputFile);
         assertThat(process.waitFor(TIMEOUT.toSeconds(), TimeUnit.SECONDS))
-                .as("%s ends", command)
+                .as("%s exits in time", command)
                 .isTrue();
         String output = Files.readString(outputFile);
         Path nodeLog = directory.resolve("node.log");

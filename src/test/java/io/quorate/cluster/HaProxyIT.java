@@ -53,7 +53,7 @@ class HaProxyIT {
     private Path configuration(LoopbackNetwork network, InetSocketAddress front) throws IOException {
         String page = Files.readString(DEPLOYMENT_PAGE);
         int start = page.indexOf("listen quorate\n");
-        assertThat(start).as("a configuration of HAProxy on the page").isPositive();
+        assertThat(start).as("position of the HAProxy configuration in docs/deployment.md").isPositive();
         String text = page.substring(start, page.indexOf("```", start));
         for (int i = 0; i < 3; i++) {
             text = replaced(
@@ -73,7 +73,7 @@ class HaProxyIT {
 
     /** Waits until the proxy routes to the leader. Each attempt uses a new connection. */
     private static void awaitRoutingToLeader(NodeGroup group, InetSocketAddress front) {
-        group.await("HAProxy leads to the leader", () -> {
+        group.await("HAProxy routes to the leader", () -> {
             try (PlainHttp http = new PlainHttp(front, Duration.ofSeconds(2))) {
                 return http.get("/api/leader-check").isOk()
                         && http.get("/api/raft-state").body().equals("\"Leader\"");

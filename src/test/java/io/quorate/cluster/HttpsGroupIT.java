@@ -76,7 +76,7 @@ class HttpsGroupIT {
                 assertThat(http.get("/api/tags/db1/3306").body()).isEqualTo("[\"by=" + node.number() + "\"]");
                 Response headers = http.get("/api/headers?consistency=leader");
                 assertThat(headers.body().contains("X-Quorate-Forwarded"))
-                        .as("passed on by %s: %s", node, headers.body())
+                        .as("forwarded by %s: %s", node, headers.body())
                         .isEqualTo(node != leader);
             }
         }
@@ -98,7 +98,7 @@ class HttpsGroupIT {
         ClusterNode newcomer = GROUP.node(3);
         newcomer.file().set("RaftNodes", "[]").set("RaftJoin", NodeFile.list(List.of(hostAndPort(GROUP.node(0)))));
         newcomer.start();
-        GROUP.await("it is let in", () -> RaftStats.voters(GROUP.leaderAmong(members())) == 4);
+        GROUP.await("the joining node is a voter", () -> RaftStats.voters(GROUP.leaderAmong(members())) == 4);
 
         Outcome status = raft(
                 "status",

@@ -65,7 +65,7 @@ class KeyValueNodesIT {
                 return port;
             }
         }
-        throw new IllegalStateException("no two free ports a thousand apart");
+        throw new IllegalStateException("found no free HTTP port whose default Raft port (HTTP port + 1000) is also free");
     }
 
     private ClusterNode node(int number, int http, String... options) throws IOException {

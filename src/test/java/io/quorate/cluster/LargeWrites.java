@@ -7,7 +7,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
 
-/** Requests of the tests that fill the store. */
+/** HTTP requests for tests that fill the key-value store. */
 record LargeWrites(NodeGroup group) {
 
     static final String VALUE = "x".repeat(500_000);

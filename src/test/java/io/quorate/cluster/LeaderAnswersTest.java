@@ -33,11 +33,11 @@ class LeaderAnswersTest {
     void acceptsOverlappingLeaderClaims() {
         assertThat(answers(List.of(yes(0, 10, 13), yes(0, 20, 21)), List.of(yes(1, 12, 18)))
                         .firstViolation())
-                .as("the first was perhaps asked before")
+                .as("node 0 may have evaluated its first check after node 1 evaluated its own")
                 .isEmpty();
         assertThat(answers(List.of(yes(0, 10, 11), yes(0, 15, 21)), List.of(yes(1, 12, 18)))
                         .firstViolation())
-                .as("the second perhaps after")
+                .as("node 0 may have evaluated its second check before node 1 evaluated its own")
                 .isEmpty();
     }
 

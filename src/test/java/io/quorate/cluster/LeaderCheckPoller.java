@@ -79,7 +79,7 @@ final class LeaderCheckPoller implements AutoCloseable {
     /** Stops polling, and fails if two nodes were leaders at the same time. */
     void assertNeverTwoLeaders() {
         LeaderCheckHistory answers = stop();
-        assertThat(answers.positiveCount()).as("answers of leaders").isPositive();
+        assertThat(answers.positiveCount()).as("positive leader-check responses").isPositive();
         assertThat(answers.firstViolation()).as("two leaders at one instant").isEmpty();
     }
 

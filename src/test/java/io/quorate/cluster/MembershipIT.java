@@ -54,7 +54,7 @@ class MembershipIT {
                 expected.stream().map(ClusterNode::raftAddress).sorted().toList();
         group.awaitHealthy(expected);
         group.await(
-                "all say that the voters are " + hosts,
+                "every node lists the voters " + hosts,
                 () -> expected.stream().allMatch(node -> hosts.equals(RaftStats.voterHosts(node))));
     }
 
@@ -76,7 +76,7 @@ class MembershipIT {
     }
 
     private String awaitExitMessage(ClusterNode node) {
-        group.await(node + " ends", () -> !node.isRunning());
+        group.await(node + " exits", () -> !node.isRunning());
         assertThat(node.process().exitValue()).isEqualTo(1);
         List<String> messages = node.logOutput()
                 .lines()
@@ -177,7 +177,7 @@ class MembershipIT {
         assertThat(done.status()).as(done.output()).isZero();
 
         survivor.start();
-        group.await(survivor + " leads alone", survivor::isLeader);
+        group.await(survivor + " is the leader of a one-node cluster", survivor::isLeader);
         assertThat(keyClient.read(survivor, "kept")).isEqualTo("1");
         assertOldMemberIsRefused(survivor, old);
 

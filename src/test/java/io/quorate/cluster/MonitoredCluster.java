@@ -92,7 +92,7 @@ public final class MonitoredCluster implements AutoCloseable {
                                             .equals(primary.key().toString())));
         }
         await(
-                primary + " would be replaced",
+                primary + " could be replaced by the leader",
                 () -> why(0, primary).at("/primary/isRepaired").asBoolean());
     }
 

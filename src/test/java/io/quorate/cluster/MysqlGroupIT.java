@@ -98,7 +98,7 @@ class MysqlGroupIT {
             ClusterNode old = GROUP.leader();
             StallableLink link = LINKS.get(old.number());
             link.cut();
-            GROUP.await(old + " ends", () -> !old.isRunning());
+            GROUP.await(old + " exits", () -> !old.isRunning());
             assertThat(old.process().exitValue()).isEqualTo(1);
             assertThat(old.logOutput()).contains("The journal in MySQL schema quorate_" + old.number());
             GROUP.leaderAmong(GROUP.others(old));
@@ -118,7 +118,7 @@ class MysqlGroupIT {
         ClusterNode follower = GROUP.anyFollower();
         StallableLink link = LINKS.get(follower.number());
         link.cut();
-        GROUP.await(follower + " ends", () -> !follower.isRunning());
+        GROUP.await(follower + " exits", () -> !follower.isRunning());
         assertThat(follower.process().exitValue()).isEqualTo(1);
         assertThat(follower.logOutput())
                 .contains("could not be written for 8 s (RaftBackendGoneSeconds)")
@@ -144,7 +144,7 @@ class MysqlGroupIT {
         original.start();
         clone.start();
         GROUP.awaitHealthy();
-        GROUP.await("the clone votes", () -> RaftStats.voters(leader) == SIZE);
+        GROUP.await("the cloned node is a voter", () -> RaftStats.voters(leader) == SIZE);
         assertThat(clone.logOutput()).contains("the journal belongs to node");
         assertThat(KEYS.read(clone, "copied")).isEqualTo("1");
     }
@@ -164,13 +164,13 @@ class MysqlGroupIT {
         KEYS.write(leader, "since", "1");
         assertThat(KEYS.read(restored, "since")).isEqualTo("1");
         restored.request("POST", "/api/v2/raft/snapshot", "", "");
-        GROUP.await("it notes how far it has come", () -> markerIndex(restored) > 0);
+        GROUP.await("the node has recorded its log index in the marker file", () -> markerIndex(restored) > 0);
 
         restored.kill();
         copy("backup", schema);
         restored.start();
         GROUP.awaitHealthy();
-        GROUP.await("it votes again", () -> RaftStats.voters(leader) == SIZE);
+        GROUP.await("the restored node is a voter again", () -> RaftStats.voters(leader) == SIZE);
         assertThat(restored.logOutput()).contains("it was restored from a backup");
         assertThat(KEYS.read(restored, "since")).isEqualTo("1");
     }

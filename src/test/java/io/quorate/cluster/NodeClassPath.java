@@ -63,7 +63,7 @@ public final class NodeClassPath {
                 createCdsArchive(classPath, archive);
             }
         } catch (IOException e) {
-            throw new UncheckedIOException("laying out classes in " + archive + ": " + e.getMessage(), e);
+            throw new UncheckedIOException("cannot create the CDS archive " + archive + ": " + e.getMessage(), e);
         }
         return List.of(
                 "-XX:SharedArchiveFile=" + archive,
@@ -93,7 +93,7 @@ public final class NodeClassPath {
                     .start()
                     .waitFor();
             if (status != 0) {
-                throw new IOException("quorate warm-up ended with status " + status);
+                throw new IOException("quorate warm-up exited with status " + status);
             }
             Files.move(temporaryFile, archive, StandardCopyOption.REPLACE_EXISTING);
         } catch (InterruptedException e) {

@@ -65,7 +65,7 @@ public final class NodeGroup implements AutoCloseable {
             }
             return new NodeGroup(folder, nodes);
         } catch (IOException e) {
-            throw new UncheckedIOException("no folder for nodes: " + e.getMessage(), e);
+            throw new UncheckedIOException("cannot create the nodes' folder: " + e.getMessage(), e);
         }
     }
 
@@ -152,7 +152,7 @@ public final class NodeGroup implements AutoCloseable {
      * with a term that is several ahead.
      */
     void assertAtMostOneElectionSince(long term) {
-        assertThat(term()).as("term, after " + term).isBetween(term, term + 1);
+        assertThat(term()).as("current term, compared with the earlier term " + term).isBetween(term, term + 1);
     }
 
     public ClusterNode anyFollower() {
@@ -183,7 +183,7 @@ public final class NodeGroup implements AutoCloseable {
     /** Fails early, because an exited node never becomes healthy. */
     private void requireRunning(ClusterNode node) {
         if (!node.isRunning()) {
-            throw new AssertionError(node + " does not run\n" + logTails());
+            throw new AssertionError(node + " is not running\n" + logTails());
         }
     }
 
@@ -196,7 +196,7 @@ public final class NodeGroup implements AutoCloseable {
         long deadline = System.nanoTime() + timeout.toNanos();
         while (!condition.getAsBoolean()) {
             if (System.nanoTime() > deadline) {
-                throw new AssertionError("waited " + timeout.toSeconds() + " s in vain: " + what + "\n" + logTails());
+                throw new AssertionError("timed out after " + timeout.toSeconds() + " s waiting until " + what + "\n" + logTails());
             }
             LockSupport.parkNanos(POLL_INTERVAL.toNanos());
         }

@@ -19,7 +19,7 @@ final class NodeHealth {
     private static final ObjectMapper JSON = new ObjectMapper();
     private static final int TIMEOUT_MILLIS = 10_000;
 
-    /** Stepped clocks cause the first problem, and a busy machine the second. Neither prevents a failover. */
+    /** Stepped clocks cause clock_skew, and a busy machine causes probes_late. Neither prevents a failover. */
     private static final Set<String> TOLERATED = Set.of("clock_skew", "probes_late");
 
     private NodeHealth() {}

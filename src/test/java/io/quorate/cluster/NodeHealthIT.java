@@ -116,7 +116,7 @@ class NodeHealthIT {
         ClusterNode successor = group.leaderAmong(group.others(leader));
         await(
                 group,
-                "the new leader knows why",
+                "the new leader reports the old leader's hook problem",
                 () -> nodes(successor).path("unable").findValuesAsText("code").contains(CODE));
         return successor;
     }
@@ -153,6 +153,6 @@ class NodeHealthIT {
     private static void removeShell(NodeGroup group, ClusterNode node) throws IOException {
         Files.delete(shell(node));
         node.get("/api/reload-configuration");
-        await(group, node + " reports its shell", () -> problemCodes(node).contains(CODE));
+        await(group, node + " reports hooks_cannot_start", () -> problemCodes(node).contains(CODE));
     }
 }

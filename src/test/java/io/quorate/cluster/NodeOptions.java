@@ -45,7 +45,7 @@ public record NodeOptions(List<String> program, Map<String, String> settings) {
         return new NodeOptions(List.of(home.resolve("bin/quorate").toString()), Map.of());
     }
 
-    /** Adds a JVM option. Works only with {@link #classes()}. */
+    /** Adds a JVM option. Works only with {@link #fromClasspath()}. */
     NodeOptions withJvm(String option) {
         List<String> more = new ArrayList<>(program);
         more.add(1, option);

@@ -23,7 +23,7 @@ record NodeRoundPlan(int size, List<Injection> faults, Duration length, boolean 
 
     private static final String KILL_LEADER = "KILL_LEADER";
 
-    /** Another size needs new processes, so sizes come in blocks of rounds. */
+    /** Changing the cluster size needs new processes, so consecutive rounds use the same size. */
     private static final int ROUNDS_PER_BLOCK = 20;
 
     private static final int THREE_NODE_ROUNDS_PER_BLOCK = 12;
@@ -51,7 +51,7 @@ record NodeRoundPlan(int size, List<Injection> faults, Duration length, boolean 
         List<NodeFault> kinds = random.ints(random.nextInt(1, 4), 0, NodeFault.values().length)
                 .mapToObj(List.of(NodeFault.values())::get)
                 .toList();
-        // Only the targets are drawn again, so that the constraints make no kind of fault rare.
+        // Only the targets are generated again, so that the constraints do not make any kind of fault rare.
         for (int attempt = 0; ; attempt++) {
             List<Injection> faults = kinds.stream()
                     .limit(Math.max(1, kinds.size() - attempt / 50))
@@ -107,7 +107,7 @@ record NodeRoundPlan(int size, List<Injection> faults, Duration length, boolean 
     }
 
     /**
-     * Whether Raft can promise to lose nothing. A rolled-back node votes without knowing what it forgot, so a majority
+     * Whether Raft can promise to lose nothing. A rolled-back node votes unaware of its lost entries, so a majority
      * must stay connected and up to date in such a round.
      */
     private boolean isSurvivable() {

@@ -13,8 +13,8 @@ import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 
 /**
- * Random faults of the nodes, each followed by a failover that needs those nodes. {@link NodeRoundPlan} draws a round, and
- * {@link NodeSoakRound} plays and checks it.
+ * Random faults of the nodes, each followed by a failover that needs those nodes. {@link NodeRoundPlan} generates a round, and
+ * {@link NodeSoakRound} runs and checks it.
  */
 public final class NodeSoak {
 
@@ -53,9 +53,9 @@ public final class NodeSoak {
             int number, String script, Duration healing, Duration failover, Duration length, List<String> exits) {}
 
     /**
-     * Plays all rounds.
+     * Runs all rounds.
      *
-     * @param failed receives the report of each failed round if the soak keeps going
+     * @param onFailed receives the report of each failed round if the soak keeps going
      * @throws AssertionError unless every round passed
      */
     public static void play(Sandbox sandbox, SoakOptions options, Consumer<Round> passed, Consumer<String> failed) {
@@ -130,7 +130,7 @@ public final class NodeSoak {
                     cluster.servers().all().stream()
                             .map(server -> "--- " + server + "\n" + server.logTail() + "\n")
                             .collect(Collectors.joining()));
-            return "Logs and status answers are in " + folder;
+            return "Logs and status responses are in " + folder;
         } catch (IOException e) {
             return "Logs cannot be saved in " + folder + ": " + e.getMessage();
         }

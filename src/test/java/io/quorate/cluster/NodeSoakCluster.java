@@ -23,7 +23,7 @@ import java.util.stream.Stream;
 
 /**
  * The nodes of the node soak, each with its own network namespace, wall clock and disk, and the servers that they monitor.
- * It applies and undoes faults; {@link NodeSoakRound} checks the results. For one thread.
+ * It applies and undoes faults; {@link NodeSoakRound} checks the results. Not thread-safe.
  */
 final class NodeSoakCluster implements AutoCloseable {
 
@@ -80,7 +80,7 @@ final class NodeSoakCluster implements AutoCloseable {
         try {
             return Files.createTempDirectory("quorate-node-soak");
         } catch (IOException e) {
-            throw new UncheckedIOException("no folder for the soak: " + e.getMessage(), e);
+            throw new UncheckedIOException("cannot create the soak's folder: " + e.getMessage(), e);
         }
     }
 

@@ -22,7 +22,7 @@ import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import java.util.stream.StreamSupport;
 
-/** Plays and checks one round of the node soak, and leaves the nodes and servers ready for the next one. */
+/** Runs and checks one round of the node soak, and leaves the nodes and servers ready for the next one. */
 final class NodeSoakRound {
 
     /** For steps whose duration the soak does not check. */
@@ -113,7 +113,7 @@ final class NodeSoakRound {
         note("snapshot of " + node);
         cluster.takeSnapshot(node.number());
         int wanted = cluster.keys().count() + WRITES_ROLLED_BACK;
-        await("writes follow the snapshot", SETUP_TIMEOUT, () -> cluster.keys().count() >= wanted);
+        await("more writes are acknowledged after the snapshot", SETUP_TIMEOUT, () -> cluster.keys().count() >= wanted);
     }
 
     /** Returns the number of connections that were reset. */
@@ -220,7 +220,7 @@ final class NodeSoakRound {
         String successor = servers.primary().key().toString();
         note(successor + " accepts writes");
         await(
-                "a successful recovery is on record",
+                "a successful recovery is recorded",
                 limit,
                 () -> recoveriesAfter(lastRecovery).stream()
                         .anyMatch(recovery -> recovery.path("isSuccessful").asBoolean()
@@ -228,7 +228,7 @@ final class NodeSoakRound {
                                         .asText()
                                         .equals(failed.key().toString())
                                 && recovery.path("successor").asText().equals(successor)));
-        await("the other replica follows " + successor, limit, servers::doRunningReplicasFollow);
+        await("the other replica replicates from " + successor, limit, servers::doRunningReplicasFollow);
         servers.assertNoRowLost();
         note("restarting the killed nodes and server");
         victims.forEach(cluster::start);

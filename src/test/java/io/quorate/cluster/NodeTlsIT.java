@@ -89,7 +89,7 @@ class NodeTlsIT {
         untrustedNodes.get(1).file().set("RaftTLSEnabled", "false");
         untrustedNodes.forEach(ClusterNode::start);
         GROUP.await(
-                "the strangers answer",
+                "the untrusted nodes respond over HTTP",
                 () -> untrustedNodes.stream()
                         .allMatch(untrusted -> untrusted.get("/api/raft-state").isPresent()));
         await().during(OBSERVATION_PERIOD)
@@ -100,7 +100,7 @@ class NodeTlsIT {
             assertThat(RaftStats.stat(untrusted, "last_log_index")).isEqualTo("0");
             assertThat(RaftStats.term(untrusted)).isEqualTo("0");
             GROUP.await(
-                    untrusted + " says that it is alone",
+                    untrusted + " logs that it reaches no other node",
                     () -> untrusted.logOutput().contains("only 1 of 5 nodes can be reached"));
         }
         assertThat(RaftStats.voters(leader)).isEqualTo(3);
@@ -159,6 +159,6 @@ class NodeTlsIT {
 
     private static void assertClosedByPeer(Socket socket) throws IOException {
         byte[] answer = socket.getInputStream().readAllBytes();
-        assertThat(answer.length).as("an alert at most").isLessThan(16);
+        assertThat(answer.length).as("bytes received, at most a TLS alert").isLessThan(16);
     }
 }

@@ -48,7 +48,7 @@ class PartitionIT {
         try (CheckedWorkload checkedWorkload = CheckedWorkload.begin(group, "leader-alone")) {
             ClusterNode old = group.leader();
             network.split(old.number());
-            group.await("the old leader notices", DETECTION_TIMEOUT, () -> !old.isLeader());
+            group.await("the old leader steps down", DETECTION_TIMEOUT, () -> !old.isLeader());
             assertThat(old.get("/hraftd/key/any?consistency=linearizable"))
                     .hasValueSatisfying(
                             response -> assertThat(response.status()).isIn(500, 503));
@@ -67,7 +67,7 @@ class PartitionIT {
             long term = group.term();
             network.split(group.anyFollower().number());
             checkedWorkload.awaitProgress();
-            group.await("it says that it is alone", () -> group.nodes().stream().anyMatch(node -> !node.isHealthy()));
+            group.await("the isolated follower reports that it is unhealthy", () -> group.nodes().stream().anyMatch(node -> !node.isHealthy()));
             network.heal();
             group.awaitHealthy();
             group.assertAtMostOneElectionSince(term);
@@ -80,7 +80,7 @@ class PartitionIT {
         try (CheckedWorkload checkedWorkload = CheckedWorkload.begin(group, "leader-mute")) {
             ClusterNode old = group.leader();
             group.others(old).forEach(other -> network.cutOneWay(old.number(), other.number()));
-            group.await("the old leader notices", DETECTION_TIMEOUT, () -> !old.isLeader());
+            group.await("the old leader steps down", DETECTION_TIMEOUT, () -> !old.isLeader());
             long term = termOfNewLeader(old);
             checkedWorkload.awaitProgress();
             network.heal();
@@ -97,7 +97,7 @@ class PartitionIT {
             long term = group.term();
             ClusterNode cutOff = group.others(leader).get(0);
             network.cutOneWay(leader.number(), cutOff.number());
-            group.await("the deaf one notices", () -> !cutOff.isHealthy());
+            group.await("the follower that receives nothing reports that it is unhealthy", () -> !cutOff.isHealthy());
             checkedWorkload.awaitProgress();
             network.heal();
             group.awaitHealthy();
@@ -114,7 +114,7 @@ class PartitionIT {
             ClusterNode cutOff = group.others(leader).get(0);
             network.cutOneWay(leader.number(), cutOff.number());
             network.cutOneWay(cutOff.number(), leader.number());
-            group.await("the one that is cut off notices", () -> !cutOff.isHealthy());
+            group.await("the disconnected follower reports that it is unhealthy", () -> !cutOff.isHealthy());
             checkedWorkload.awaitProgress();
             network.heal();
             group.awaitHealthy();

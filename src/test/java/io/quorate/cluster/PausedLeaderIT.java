@@ -35,7 +35,7 @@ class PausedLeaderIT {
             pausedLeader.resume();
 
             assertThat(leads.join()).as("leader-check of the old leader").isEqualTo(404);
-            assertThat(reads.join()).as("a read as of the leader").isIn(404, 503);
+            assertThat(reads.join()).as("a read with consistency=leader").isIn(404, 503);
             group.awaitHealthy();
             group.assertAtMostOneElectionSince(term);
             checkedWorkload.awaitProgress();
@@ -49,7 +49,7 @@ class PausedLeaderIT {
                 return http.send(method, path, "", "").status();
             } catch (IOException none) {
                 throw new AssertionError(
-                        "no answer from " + node + ", " + node.state() + ", to " + path + "; it said:\n"
+                        "no answer from " + node + ", " + node.state() + ", to " + path + "; its output:\n"
                                 + node.logOutput(),
                         none);
             }

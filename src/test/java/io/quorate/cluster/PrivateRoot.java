@@ -37,7 +37,7 @@ final class PrivateRoot implements AutoCloseable {
         }
     }
 
-    /** A command line that runs inside with an empty environment. It may begin with variable assignments. */
+    /** A command line that runs inside the private root with an empty environment. It may begin with variable assignments. */
     List<String> command(String user, String... words) {
         List<String> command = new ArrayList<>(List.of(
                 "nsenter",
@@ -60,7 +60,7 @@ final class PrivateRoot implements AutoCloseable {
                 .strip();
     }
 
-    /** How the test's own process reaches a path inside. */
+    /** Translates a path inside the private root to a path that the test's process can use. */
     Path file(String path) {
         return Path.of("/proc/" + namespace.pid() + "/root" + base + "/root" + path);
     }

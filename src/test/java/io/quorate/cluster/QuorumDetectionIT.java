@@ -92,7 +92,7 @@ class QuorumDetectionIT {
                         .at("/votes/0/overdue")
                         .asBoolean());
         cluster.await(
-                "Akka Cluster misses the node",
+                "Akka Cluster marks the killed node unreachable",
                 () -> cluster.get(0, "nodes").at("/nodes/2/reachable").asText().equals("false"));
         awaitProbedServerCounts(cluster, "1", "3", "null");
         assertNoFailover(cluster);

@@ -34,7 +34,7 @@ class RaftImportIT {
             }
             group.start();
             group.await(
-                    "every node has the import",
+                    "every node has the imported recovery steps",
                     () -> group.nodes().stream()
                             .allMatch(node ->
                                     read(node, "audit-recovery-steps/second").contains("FENCE")));

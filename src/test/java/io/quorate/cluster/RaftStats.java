@@ -54,7 +54,7 @@ public final class RaftStats {
         try {
             return JSON.readTree(body);
         } catch (JsonProcessingException e) {
-            throw new AssertionError(node + " answers " + path + " with this: " + body, e);
+            throw new AssertionError(node + " returned invalid JSON for " + path + ": " + body, e);
         }
     }
 }

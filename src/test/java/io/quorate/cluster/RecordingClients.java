@@ -184,7 +184,7 @@ final class RecordingClients implements AutoCloseable {
         try {
             Files.createDirectories(file.getParent());
         } catch (IOException e) {
-            throw new UncheckedIOException("no folder for " + file + ": " + e.getMessage(), e);
+            throw new UncheckedIOException("cannot create the folder of " + file + ": " + e.getMessage(), e);
         }
         HistoryFile.write(file, List.copyOf(operations));
         return file;

@@ -40,7 +40,7 @@ class ReplacedRuntimeIT {
     void aNodeThatCannotStartProcessesIsNotReady() throws IOException {
         afterAnUpgrade(List.of("-Djdk.lang.Process.launchMechanism=POSIX_SPAWN"), (group, servers) -> {
             ClusterNode node = group.node(0);
-            await(group, "the node reports its hooks", () -> problemCodes(node).contains("hooks_cannot_start"));
+            await(group, "the node reports hooks_cannot_start", () -> problemCodes(node).contains("hooks_cannot_start"));
             assertThat(json(node, "/api/v2/readiness").at("/clusters/0/state").asText())
                     .isEqualTo("not_ready");
             assertThat(HealthApi.status(node, "/api/health")).isEqualTo(200);

@@ -76,13 +76,13 @@ class ReplacementIT {
         awaitMembers(members, 0);
     }
 
-    /** @param after the members' configuration index must be greater than this */
+    /** @param previousIndex the members' configuration index must be greater than this */
     private static void awaitMembers(List<ClusterNode> members, long after) {
         List<String> expected =
                 members.stream().map(ClusterNode::raftAddress).sorted().toList();
         GROUP.awaitHealthy(members);
         GROUP.await(
-                "all members say that the voters are " + expected,
+                "every member lists the voters " + expected,
                 () -> members.stream()
                         .allMatch(node -> expected.equals(RaftStats.voterHosts(node))
                                 && RaftStats.configurationIndex(node) > after));

@@ -114,7 +114,7 @@ final class RetryingKeyClient implements AutoCloseable {
     private static Optional<String> valueIn(String body, String key) throws IOException {
         JsonNode value = JSON.readTree(body).get(key);
         if (value == null) {
-            throw new AssertionError("the answer to a read of " + key + " does not name it: " + body);
+            throw new AssertionError("the response to a read of " + key + " lacks that key: " + body);
         }
         return Optional.of(value.asText());
     }

@@ -90,13 +90,13 @@ class RollingUpgradeIT {
                                 .status())
                         .isEqualTo(200);
                 restart(group, checkedWorkload, 0, RollingUpgradeIT::startCurrent);
-                // Until the last node is upgraded, the release reads what this build stores and sends.
+                // Until the last node is upgraded, the previous release reads what this build stores and sends.
                 writes.snapshot(group.node(0));
                 restart(group, checkedWorkload, 0, RollingUpgradeIT::startPrevious);
                 restart(group, checkedWorkload, 0, RollingUpgradeIT::startCurrent);
                 restart(group, checkedWorkload, 1, RollingUpgradeIT::startCurrent);
                 restart(group, checkedWorkload, 2, RollingUpgradeIT::startPrevious);
-                // Each version leads the other.
+                // Each version takes a turn as the leader of the other version's nodes.
                 transferLeadership(group, checkedWorkload, 2);
                 transferLeadership(group, checkedWorkload, 0);
                 assertThat(usesFormat2(writes)).isEqualTo(!isFromFirstRelease());
@@ -113,7 +113,7 @@ class RollingUpgradeIT {
             startPrevious(group.node(2));
             if (isFromFirstRelease()) {
                 assertThat(group.node(2).awaitExit())
-                        .as("the release refuses format 2")
+                        .as("the first release refuses format 2")
                         .isEqualTo(1);
             } else {
                 group.awaitHealthy();

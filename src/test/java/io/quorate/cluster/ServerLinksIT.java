@@ -208,7 +208,7 @@ class ServerLinksIT {
         long since = System.nanoTime();
         String value = write(fault);
         Map<String, Callable<String>> missing = new LinkedHashMap<>(stores);
-        await("all stores after " + fault).atMost(TIMEOUT).ignoreExceptions().untilAsserted(() -> {
+        await("every store has the new value after " + fault).atMost(TIMEOUT).ignoreExceptions().untilAsserted(() -> {
             for (String store : stores.keySet()) {
                 if (missing.containsKey(store) && holds(store, value)) {
                     missing.remove(store);

@@ -42,7 +42,7 @@ final class SlowLink implements AutoCloseable {
         try {
             this.listener = new ServerSocket(port, 64, InetAddress.getByName(from));
         } catch (IOException e) {
-            throw new UncheckedIOException("nobody can listen at " + from + ":" + port + ": " + e.getMessage(), e);
+            throw new UncheckedIOException("cannot listen at " + from + ":" + port + ": " + e.getMessage(), e);
         }
         start("accept", this::accept);
     }

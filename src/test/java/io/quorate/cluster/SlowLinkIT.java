@@ -43,7 +43,7 @@ class SlowLinkIT {
             checkedWorkload.awaitProgress();
             LockSupport.parkNanos(observeUntilNanos - System.nanoTime());
             // If the delay made the leader look dead, there would be an election every second.
-            assertThat(group.term()).as("term, after " + term).isBetween(term, term + 3);
+            assertThat(group.term()).as("current term, compared with the earlier term " + term).isBetween(term, term + 3);
             checkedWorkload.verify();
         }
     }

@@ -39,7 +39,7 @@ final class SmallDisk implements AutoCloseable {
             Runtime.getRuntime().addShutdownHook(disk.hook);
             return disk;
         } catch (IOException e) {
-            throw new UncheckedIOException("no folder for a disk: " + e.getMessage(), e);
+            throw new UncheckedIOException("cannot create the mount point: " + e.getMessage(), e);
         }
     }
 
@@ -74,7 +74,7 @@ final class SmallDisk implements AutoCloseable {
                 Files.delete(image);
             }
         } catch (IOException e) {
-            throw new UncheckedIOException("no file for a disk: " + e.getMessage(), e);
+            throw new UncheckedIOException("cannot create the disk image: " + e.getMessage(), e);
         }
     }
 

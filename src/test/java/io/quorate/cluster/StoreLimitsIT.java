@@ -59,7 +59,7 @@ class StoreLimitsIT {
             refusesOversizedWrites(writes, group.anyFollower());
             refusesAReusedRequestId(writes, group.anyFollower());
 
-            // The absent node later needs a snapshot of the full store.
+            // The stopped node later needs a snapshot of the full store.
             ClusterNode absent = group.anyFollower();
             absent.kill();
             int stored = writes.fill(group.leader(), "large", LargeWrites.VALUE);

@@ -39,7 +39,7 @@ class ActorMailboxTest {
     void aFailedTaskStopsNeitherLaterTasksNorTimers() {
         mailbox.repeat(SECOND, () -> ran.add("timer"));
         mailbox.execute(() -> {
-            throw new IllegalStateException("told to fail");
+            throw new IllegalStateException("injected failure");
         });
         mailbox.execute(() -> ran.add("task"));
 

@@ -199,7 +199,7 @@ class LowWakeupPoolTest {
         AtomicBoolean isFull = new AtomicBoolean();
         LowWakeupPool failingPool = new LowWakeupPool(2, task -> {
             if (isFull.get()) {
-                throw new OutOfMemoryError("told to fail");
+                throw new OutOfMemoryError("injected failure");
             }
             return new Thread(task);
         });
@@ -284,7 +284,7 @@ class LowWakeupPoolTest {
                 threads.add(Thread.currentThread());
                 after.countDown();
             });
-            throw new IllegalStateException("told to fail");
+            throw new IllegalStateException("injected failure");
         });
         await(after);
         assertThat(threads).hasSize(1);

@@ -17,7 +17,7 @@ class PeriodicTaskTest {
             CountDownLatch rounds = new CountDownLatch(3);
             PeriodicTask.schedule(Duration.ofMillis(10), kit.system(), "told to fail", () -> {
                 rounds.countDown();
-                throw new IllegalStateException("told to fail");
+                throw new IllegalStateException("injected failure");
             });
             assertThat(rounds.await(60, TimeUnit.SECONDS)).isTrue();
         } finally {

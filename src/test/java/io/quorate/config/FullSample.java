@@ -75,7 +75,7 @@ public final class FullSample {
         try {
             return JSON.writeValueAsString(value);
         } catch (JsonProcessingException e) {
-            throw new IllegalStateException(key.name() + " has a sample that is no JSON", e);
+            throw new IllegalStateException(key.name() + " has a default that cannot be written as JSON", e);
         }
     }
 

@@ -45,7 +45,7 @@ class LiveConfigurationTest {
         assertThat(changes).isZero();
     }
 
-    /** An example is a webhook whose CA file is missing. A reload is never applied in part. */
+    /** A part can fail to build, for example a webhook whose CA file is missing. A reload is all or nothing. */
     @Test
     void partThatFailsToBuildRejectsTheWholeReload() {
         Supplier<String> user = live.part(c -> c.get(TopologyKeys.MYSQL_TOPOLOGY_USER));

@@ -57,12 +57,12 @@ class LeaderDiesDuringRecoveryIT {
             slowDown(nodeSpecs, step);
             demoNodes.start(nodeSpecs);
             DemoNode leader = demoNodes.awaitLeader();
-            DemoNodes.await("no topology", () -> clusterKnownToAllNodes(demoNodes));
+            DemoNodes.await("not every node has discovered the topology", () -> clusterKnownToAllNodes(demoNodes));
             servers.primary().execute("CREATE DATABASE shop", "CREATE TABLE shop.orders (id INT PRIMARY KEY)");
             servers.awaitCaughtUp(TIMEOUT);
 
             servers.primary().kill();
-            DemoNodes.await("no such step: " + step, () -> findStepOnAFollower(demoNodes, leader, step));
+            DemoNodes.await("no follower has seen the step: " + step, () -> findStepOnAFollower(demoNodes, leader, step));
             leader.kill();
 
             try {

@@ -19,7 +19,7 @@ class HookManualTest {
         String manual = Files.readString(MANUAL);
 
         assertThat(manual)
-                .as("the table of placeholders in %s, to be replaced by the expected one", MANUAL)
+                .as("replace the placeholder table in %s with the expected text", MANUAL)
                 .contains("<!-- placeholders -->\n" + Placeholder.table() + "<!-- /placeholders -->");
     }
 

@@ -234,7 +234,7 @@ class HookOptionsTest {
     static HookSettings settings(Map<HookPoint, List<HookDefinition>> definitions, List<String> secrets) {
         return HookSettings.ofDefinitions(
                 definitions, "bash", TIMEOUT, new ConfiguredSecrets(Set.of(), secrets), file -> {
-                    throw new AssertionError("nobody named authorities");
+                    throw new AssertionError("no hook in this test configures a CA file");
                 });
     }
 

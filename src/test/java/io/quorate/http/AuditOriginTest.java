@@ -16,7 +16,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** Requests are handed to the node in memory; the addresses are only attributes. */
+/** Tests the origin that audit records show. Requests are passed in memory, so the addresses are only request attributes. */
 class AuditOriginTest {
 
     private final FakeNodeCluster group = FakeNodeCluster.ofThree();
@@ -35,7 +35,7 @@ class AuditOriginTest {
         return node.log.state().audits().records();
     }
 
-    /** These two headers are all that a follower of any version adds. */
+    /** A follower of any version adds only these two headers when it forwards a request. */
     @ParameterizedTest
     @CsvSource({
         "10.0.0.2, n2, 10.0.0.7, 10.0.0.7 via 10.0.0.2",

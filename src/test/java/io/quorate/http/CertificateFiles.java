@@ -39,7 +39,7 @@ public record CertificateFiles(Path folder) {
                     .redirectOutput(log.toFile())
                     .start();
         } catch (IOException e) {
-            Assumptions.abort("openssl, which makes the certificates, is not installed");
+            Assumptions.abort("openssl is needed to create the certificates but is not installed");
             return;
         }
         if (!process.waitFor(60, TimeUnit.SECONDS) || process.exitValue() != 0) {

@@ -82,7 +82,7 @@ final class CompatibilityPage {
         for (String line : lines("/compatibility/remarks.txt")) {
             String[] columns = line.split(" \\| ", 3);
             remarks.merge(columns[0], new Remark(columns[1], columns[2]), (one, other) -> {
-                throw new IllegalStateException("two remarks on " + columns[0]);
+                throw new IllegalStateException("remarks.txt has more than one remark for " + columns[0]);
             });
         }
         for (String line : lines("/io/quorate/cli/commands.txt")) {

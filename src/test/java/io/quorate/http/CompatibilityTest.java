@@ -57,7 +57,7 @@ class CompatibilityTest {
             }
         });
         assertThat(mismatches)
-                .as("write the page anew: mvn test -Dtest=CompatibilityTest -Dcompatibility.write=true")
+                .as("to regenerate the page, run: mvn test -Dtest=CompatibilityTest -Dcompatibility.write=true")
                 .isEmpty();
     }
 
@@ -74,15 +74,15 @@ class CompatibilityTest {
                 .filter(line -> !line.startsWith("["))
                 .mapToLong(line -> line.split(" = ").length)
                 .sum();
-        assertThat(endpoints).as("245 of orchestrator, 5 of Percona's").isEqualTo(250);
+        assertThat(endpoints).as("245 endpoints from orchestrator and 5 from Percona's fork").isEqualTo(250);
         List<String> commands = CompatibilityPage.lines("/compatibility/commands.txt");
         int second = commands.indexOf("[Percona's orchestrator-client]");
-        assertThat(second - 1).as("commands of the client").isEqualTo(105);
+        assertThat(second - 1).as("number of orchestrator-client commands").isEqualTo(105);
         String testedLines = String.join("\n", CompatibilityPage.lines("/compatibility/old-client-lines.txt")) + "\n";
         assertThat(commands.subList(1, second + 2).stream()
                         .filter(name -> !name.startsWith("["))
                         .filter(name -> !testedLines.contains("-c " + name + " ")))
-                .as("commands that no line of old-client-lines.txt tries")
+                .as("commands without a test line in old-client-lines.txt")
                 .isEmpty();
     }
 }

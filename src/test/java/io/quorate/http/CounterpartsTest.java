@@ -25,7 +25,7 @@ class CounterpartsTest {
         for (String line : CompatibilityPage.lines("/compatibility/version2.txt")) {
             String[] columns = line.split(" \\| ", 2);
             assertThat(listed.put(columns[0], columns[1]))
-                    .as("two lines on %s", columns[0])
+                    .as("version2.txt has more than one line for %s", columns[0])
                     .isNull();
         }
         return listed;
@@ -55,7 +55,7 @@ class CounterpartsTest {
             }
         }
         assertThat(missing)
-                .as("add to src/test/resources/compatibility/version2.txt what version 2 has for these")
+                .as("add the API v2 counterparts of these endpoints to src/test/resources/compatibility/version2.txt")
                 .isEmpty();
     }
 

@@ -16,7 +16,7 @@ class FencesTest {
             new PastRecoveries(node.log).recovered("pay1", "pay2");
             assertThat(fenced(node)).containsExactly("db1:3306", "pay1:3306");
             assertThat(node.get("/api/master/shop").json().at("/Key/Hostname").asText())
-                    .as("before the successor is probed again")
+                    .as("the successor is reported as primary before its next probe")
                     .isEqualTo("db2");
 
             assertThat(node.send(HttpRequest.DELETE("/api/v2/instances/db1:3306/fence?dryRun=true"))

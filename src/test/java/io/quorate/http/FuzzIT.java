@@ -60,7 +60,7 @@ class FuzzIT {
         send(traffic, WARM_UP, REQUESTS);
         long growth = usedAfterCollection() - before;
         System.out.println("FuzzIT statuses " + statuses + ", growth " + (growth >> 10) + " KiB");
-        assertThat(growth).as("seed %s: bytes that stay", seed).isLessThan(MAX_HEAP_GROWTH_BYTES);
+        assertThat(growth).as("seed %s: heap growth after garbage collection, in bytes", seed).isLessThan(MAX_HEAP_GROWTH_BYTES);
         assertThat(statuses.keySet()).as("seed %s", seed).contains(200, 400, 404, 500);
         assertThat(node.get("/api/clusters").status()).isEqualTo(200);
     }

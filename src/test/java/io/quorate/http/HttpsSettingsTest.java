@@ -92,7 +92,7 @@ class HttpsSettingsTest {
         assertThat(statusAndBody("/api/lb-check", "")).isEqualTo("401 No TLS");
         assertThat(statusAndBody("/hraftd/key/x", "")).isEqualTo("401 No TLS");
         assertThat(statusAndBody("/api/nothing", "")).isEqualTo("401 No TLS");
-        assertThat(get("/", "").statusCode()).as("files of the page").isNotEqualTo(401);
+        assertThat(get("/", "").statusCode()).as("web UI files need no client certificate").isNotEqualTo(401);
     }
 
     @Test
@@ -119,7 +119,7 @@ class HttpsSettingsTest {
                 directory.resolve("c.pem"), directory.resolve("k.pem"), Optional.empty(), false, Optional.empty()));
         assertThat(serverSubject()).contains("CN=server");
         Files.writeString(directory.resolve("c.pem"), "half a certificate");
-        assertThat(serverSubject()).as("a broken file changes nothing").contains("CN=server");
+        assertThat(serverSubject()).as("the old certificate stays in use if the new file is invalid").contains("CN=server");
         Files.copy(folder.resolve("renewed.pem"), directory.resolve("c.pem"), StandardCopyOption.REPLACE_EXISTING);
         Files.copy(folder.resolve("renewed-key.pem"), directory.resolve("k.pem"), StandardCopyOption.REPLACE_EXISTING);
         Files.setLastModifiedTime(

@@ -104,7 +104,7 @@ class OpenApiTest {
             String name = parameter.path("name").asText();
             String location = parameter.path("in").asText();
             assertThat(seen.add(location + " " + name))
-                    .as("%s %s once", path, name)
+                    .as("%s declares parameter %s only once", path, name)
                     .isTrue();
             assertThat(Set.of("path", "query", "header")).contains(location);
             assertThat(parameter.path("description").asText())

@@ -43,7 +43,7 @@ public final class OpenApiValidator {
     public void check(String method, String target, int status, String contentType, String body) {
         JsonNode response = response(method, target, status);
         assertThat(response.isMissingNode())
-                .as("%s %s may answer %s: %s", method, target, status, body)
+                .as("the OpenAPI document must allow %s %s to return status %s: %s", method, target, status, body)
                 .isFalse();
         if (!response.has("content")) {
             assertThat(body).as("body of %s %s", method, target).isEmpty();
@@ -52,7 +52,7 @@ public final class OpenApiValidator {
         String type = contentType.replaceFirst(";.*", "");
         JsonNode schema = response.path("content").path(type).path("schema");
         assertThat(schema.isMissingNode())
-                .as("%s %s may answer %s with %s", method, target, status, type)
+                .as("the OpenAPI document must allow %s %s to return status %s as %s", method, target, status, type)
                 .isFalse();
         if (type.endsWith("json")) {
             assertThat(errors(schema, body))
@@ -73,7 +73,7 @@ public final class OpenApiValidator {
         JsonNode found = document.path("paths").properties().stream()
                 .filter(entry -> matchesTemplate(entry.getKey(), path.isEmpty() ? "/" : path))
                 .min((a, b) -> Integer.compare(parameterCount(a.getKey()), parameterCount(b.getKey())))
-                .orElseThrow(() -> new AssertionError(path + " is not described"))
+                .orElseThrow(() -> new AssertionError(path + " is not in the OpenAPI document"))
                 .getValue();
         return found.path(method.toLowerCase(Locale.ROOT));
     }

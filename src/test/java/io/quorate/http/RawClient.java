@@ -50,13 +50,13 @@ public final class RawClient implements AutoCloseable {
             }
             return received.toString(StandardCharsets.UTF_8);
         } catch (SocketTimeoutException e) {
-            throw new AssertionError("only this arrived: " + received.toString(StandardCharsets.UTF_8), e);
+            throw new AssertionError("timed out after receiving: " + received.toString(StandardCharsets.UTF_8), e);
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }
     }
 
-    /** Whether the server closes before it has sent that many bytes. */
+    /** Whether the server closes the connection before it has sent the given number of bytes. */
     public boolean closesWithinBytes(long bytes) {
         try {
             return socket.getInputStream().skip(bytes) < bytes;

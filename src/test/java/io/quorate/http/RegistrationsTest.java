@@ -67,7 +67,7 @@ class RegistrationsTest {
                 .isEqualTo("{\"readers\":[" + DB1 + "," + DB2 + "]}");
         assertThat(details("cluster-pool-instances/db1:3306/writers")).isEqualTo("{}");
         assertThat(details("cluster-pool-instances/shop"))
-                .as("exact names only")
+                .as("this endpoint matches cluster names, not aliases")
                 .isEqualTo("{}");
         assertThat(details("cluster-pool-instances/pay1:3306")).isEqualTo("{}");
         assertThat(details("submit-pool-instances/readers?instances=")).isEqualTo("\"readers\"");

@@ -14,7 +14,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
-/** Bad input is refused before it reaches the Raft log, and good input is stored as typed. */
+/** Bad input is refused before it reaches the Raft log, and valid input is stored unchanged. */
 class RequestGuardsTest {
 
     private final TestNode node = new TestNode();

@@ -14,7 +14,7 @@ import java.util.Optional;
 import java.util.function.Function;
 import org.junit.jupiter.api.Test;
 
-/** The use cases, called without HTTP, share their state and audit log with the APIs. */
+/** Services that are called directly, without HTTP, share their state and audit log with the APIs. */
 class ServicesTest {
 
     @Test

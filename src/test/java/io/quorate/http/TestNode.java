@@ -218,7 +218,7 @@ public final class TestNode implements AutoCloseable {
         try {
             return stage.toCompletableFuture().get(60, TimeUnit.SECONDS);
         } catch (InterruptedException | ExecutionException | TimeoutException e) {
-            throw new AssertionError("no answer", e);
+            throw new AssertionError("the future failed or did not complete within 60 seconds", e);
         }
     }
 
@@ -314,7 +314,7 @@ public final class TestNode implements AutoCloseable {
         }
     }
 
-    /** Refuses operations as for an unknown server until {@link #willReport} sets a report. */
+    /** Refuses every operation with an unknown-server error until {@link #willReport} sets a report. */
     public static final class FakeOperations implements OperationCommands {
         private volatile Optional<OperationReport> next = Optional.empty();
         final List<OperationRequest> requests = new CopyOnWriteArrayList<>();

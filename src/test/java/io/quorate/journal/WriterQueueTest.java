@@ -40,7 +40,7 @@ class WriterQueueTest {
         public <T> T write(Work<T> work) {
             transactions++;
             if (failing) {
-                throw new JournalException("told to fail");
+                throw new JournalException("injected failure");
             }
             return real.write(work);
         }

@@ -147,7 +147,7 @@ class PublisherTest {
             publisher.publish(List.of(of("a", 1)));
             assertThat(publisher.awaitHealthyStores(Duration.ofMillis(10))).isFalse();
             assertThat(assertTimeoutPreemptively(TIMEOUT, () -> publisher.awaitHealthyStores(Duration.ofDays(1))))
-                    .as("the next list of hooks")
+                    .as("a second wait returns immediately")
                     .isFalse();
             slow.gate.countDown();
             assertThat(publisher.awaitWritten(TIMEOUT)).isTrue();
@@ -178,7 +178,7 @@ class PublisherTest {
 
             assertThat(publisher.awaitWritten(Duration.ofMillis(100))).isFalse();
             assertThat(publisher.awaitHealthyStores(TIMEOUT))
-                    .as("at once, for nothing works")
+                    .as("returns immediately because no store is healthy")
                     .isFalse();
             StoreHealth health = publisher.health().get(0);
             assertThat(health.pending()).isEqualTo(1);

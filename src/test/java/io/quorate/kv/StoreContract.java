@@ -89,7 +89,7 @@ abstract class StoreContract {
         }
         assertThat(read("mysql/master/newer")).contains("db2:3306");
         assertThat(read("mysql/master/newer/ipv4"))
-                .as("an address of the former head")
+                .as("the former primary's address is deleted")
                 .isEmpty();
         assertThat(read("mysql/master/newer/revision")).contains(SERIES + ":9");
     }

@@ -156,7 +156,7 @@ class SingleNodeLogTest {
         run(log -> {
             List<ReplicatedState> notified = new CopyOnWriteArrayList<>();
             log.onApplied(state -> {
-                throw new IllegalStateException("told to fail");
+                throw new IllegalStateException("injected failure");
             });
             log.onApplied(notified::add);
             for (int i = 0; i < 3; i++) {

@@ -74,7 +74,7 @@ class StatusMigrationTest {
         for (Change change : journal()) {
             state = change.applyTo(state).state();
             assertThat(state.recoveries().statuses())
-                    .as("nothing that a format 1 snapshot would lack")
+                    .as("no statuses are stored, because a format 1 snapshot cannot hold them")
                     .isEmpty();
             assertThat(migrated(StateCodec.decodeState(StateCodec.encode(state))))
                     .isEqualTo(migrated(state));

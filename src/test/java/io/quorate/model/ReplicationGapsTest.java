@@ -18,7 +18,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 class ReplicationGapsTest {
 
     /**
-     * The primary {@code p} has server ID 1. The replica {@code r} has 2 unless another server is listed between them.
+     * The primary {@code p} has server ID 1. The replica {@code r} has ID 2 unless another server is listed between them.
      */
     @ParameterizedTest(name = "{0}")
     @CsvSource(delimiter = '|', textBlock = """

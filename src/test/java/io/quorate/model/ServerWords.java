@@ -194,13 +194,13 @@ final class ServerWords {
 
     private static void require(boolean condition, String rule, ServerSketch sketch) {
         if (!condition) {
-            throw new IllegalArgumentException(rule + ", but " + sketch.key + " is drawn otherwise");
+            throw new IllegalArgumentException(rule + ", but " + sketch.key + " is indented differently in the topology text");
         }
     }
 
     private static PromotionRule rule(String word) {
         return PromotionRule.parse(word.replace('-', '_'))
-                .orElseThrow(() -> new IllegalArgumentException("no promotion rule: " + word));
+                .orElseThrow(() -> new IllegalArgumentException("unknown promotion rule: " + word));
     }
 
     private static ReplicationLag lag(String text) {
@@ -219,7 +219,7 @@ final class ServerWords {
             case "m" -> Duration.ofMinutes(amount);
             case "h" -> Duration.ofHours(amount);
             case "d" -> Duration.ofDays(amount);
-            default -> throw new IllegalArgumentException("no span of time: " + text);
+            default -> throw new IllegalArgumentException("invalid duration: " + text);
         };
     }
 

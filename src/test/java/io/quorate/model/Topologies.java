@@ -11,7 +11,7 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A text format for topologies, used in fixtures and in assertion messages. The tests call such a text a drawing.
+ * A text format for topologies, used in fixtures and in assertion messages.
  *
  * <pre>
  * * version=8.0.31 format=ROW            keywords for every server below
@@ -44,11 +44,11 @@ public final class Topologies {
         Map<InstanceKey, ServerSketch> byKey = new HashMap<>();
         for (ServerSketch sketch : sketches) {
             if (byKey.put(sketch.key, sketch) != null) {
-                throw new IllegalArgumentException(sketch.key + " is drawn twice");
+                throw new IllegalArgumentException(sketch.key + " is listed twice");
             }
         }
         if (sketches.isEmpty()) {
-            throw new IllegalArgumentException("no server is drawn in: " + text);
+            throw new IllegalArgumentException("the topology text lists no server: " + text);
         }
         List<Observation> observations =
                 sketches.stream().map(s -> s.observation(byKey, now)).toList();
@@ -71,7 +71,7 @@ public final class Topologies {
 
     /** Parses a server name. The default port is 3306. */
     public static InstanceKey key(String name) {
-        return InstanceKey.parse(name).orElseThrow(() -> new IllegalArgumentException("no server name: " + name));
+        return InstanceKey.parse(name).orElseThrow(() -> new IllegalArgumentException("invalid server name: " + name));
     }
 
     /** Parses a duration such as {@code 500ms}, {@code 3s}, {@code 5m}, {@code 2h} or {@code 1d}. */

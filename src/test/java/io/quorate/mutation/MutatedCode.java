@@ -91,7 +91,7 @@ public final class MutatedCode {
                     .toURI());
             return product + File.pathSeparator + System.getProperty("java.class.path");
         } catch (URISyntaxException e) {
-            throw new IllegalStateException("the product's class path is no path", e);
+            throw new IllegalStateException("the product's code location is not a valid URI", e);
         }
     }
 

@@ -62,7 +62,7 @@ class BinaryLogsIT {
             assertThat(replica.binaryLogs().dumpThreadHosts()).isEmpty();
             assertThat(Privileges.missing(
                             replica.binaryLogs().grants(), replica.probe().version()))
-                    .as("the least that the manual asks for is enough")
+                    .as("the documented minimum privileges are sufficient")
                     .isEmpty();
         }
     }

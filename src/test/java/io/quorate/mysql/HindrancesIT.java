@@ -31,7 +31,7 @@ import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
-/** Detection of servers that are alive but refuse clients or wait for locks. */
+/** Tests that probes detect servers that are alive but refuse clients or wait for locks. */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 class HindrancesIT {
 

@@ -99,7 +99,7 @@ class SemiSyncIT {
                     "INSTALL PLUGIN rpl_semi_sync_source SONAME 'semisync_source.so'",
                     "INSTALL PLUGIN rpl_semi_sync_replica SONAME 'semisync_replica.so'");
         } catch (SandboxException e) {
-            Assumptions.abort(server + " comes without the plugins: " + e.getMessage());
+            Assumptions.abort(server + " does not include the semi-sync plugins: " + e.getMessage());
         }
     }
 }

@@ -223,7 +223,7 @@ class UnresponsiveServerIT {
             assertThat(took).isBetween(expectedDuration.minusMillis(50), expectedDuration.plusSeconds(10));
             return e;
         }
-        throw new AssertionError("No failure, wanted " + kind);
+        throw new AssertionError("The call succeeded, but should have failed with " + kind);
     }
 
     private static int unusedPort() {

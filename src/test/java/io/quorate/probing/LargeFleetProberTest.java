@@ -85,7 +85,7 @@ class LargeFleetProberTest {
         assertThat(server.pings).hasValue(1);
         assertThat(observations.getLast().failure().isPresent()).isEqualTo(isDead);
         advance(100);
-        assertThat(calls).as("a failing source is outside the budget").hasSize(isDead ? 1 : 0);
+        assertThat(calls).as("the ping budget does not limit a failing source").hasSize(isDead ? 1 : 0);
     }
 
     @Test

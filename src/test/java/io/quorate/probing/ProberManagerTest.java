@@ -43,7 +43,7 @@ class ProberManagerTest {
 
     private void onObservation(Observation seen) {
         if (isBroken.getAndSet(false)) {
-            throw new IllegalStateException("told to fail at " + seen.key());
+            throw new IllegalStateException("injected failure for " + seen.key());
         }
     }
 
@@ -62,12 +62,12 @@ class ProberManagerTest {
 
             @Override
             public ServerGateway forOperations(InstanceKey key) {
-                throw new AssertionError("nothing is operated on");
+                throw new AssertionError("a prober must not call forOperations");
             }
 
             @Override
             public ServerGateway withTimeout(InstanceKey key, Duration timeout) {
-                throw new AssertionError("nobody looks");
+                throw new AssertionError("a prober must not call withTimeout");
             }
         };
     }

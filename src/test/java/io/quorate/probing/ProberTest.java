@@ -79,7 +79,7 @@ class ProberTest {
         assertThat(advanceToNextObservation()).isEqualTo(SETTINGS.minPingPeriod());
         Observation missed = observations.getLast();
         assertThat(missed.failure().orElseThrow().kind()).isEqualTo(ProbeFailure.Kind.REFUSED);
-        assertThat(missed.instance()).as("what was known before is kept").isPresent();
+        assertThat(missed.instance()).as("the last successful probe's result is kept").isPresent();
         assertThat(advanceToNextObservation()).isEqualTo(SETTINGS.minPingPeriod());
         assertThat(observations.getLast().failingSince()).isEqualTo(missed.failingSince());
     }
@@ -100,7 +100,7 @@ class ProberTest {
     @Test
     void successfulPingsAreNotReported() {
         prober.tell(new Prober.SetSource(true));
-        assertThat(advanceToNextObservation()).as("only the poll is told").isEqualTo(SETTINGS.pollPeriod());
+        assertThat(advanceToNextObservation()).as("only the periodic probe is reported").isEqualTo(SETTINGS.pollPeriod());
         assertThat(server.pings).hasValueGreaterThanOrEqualTo(5);
     }
 
@@ -110,9 +110,9 @@ class ProberTest {
         server.fail(ProbeFailure.Kind.REFUSED);
         assertThat(advanceToNextObservation()).isEqualTo(SETTINGS.minPingPeriod());
         assertThat(advanceToNextObservation())
-                .as("silence is told at the poll rhythm")
+                .as("further failures are reported once per poll period")
                 .isEqualTo(SETTINGS.pollPeriod());
-        assertThat(server.pings).as("asked meanwhile").hasValueGreaterThan(1);
+        assertThat(server.pings).as("pings continue between the reports").hasValueGreaterThan(1);
         server.recover();
         assertThat(advanceToNextObservation()).isLessThan(SETTINGS.pollPeriod().dividedBy(2));
         assertThat(observations.getLast().isLastCheckValid()).isTrue();
@@ -174,7 +174,7 @@ class ProberTest {
         int before = observations.size();
         Duration passed = Duration.ZERO;
         while (observations.size() == before) {
-            assertThat(passed).as("without a word").isLessThan(Duration.ofMinutes(1));
+            assertThat(passed).as("time without a new observation").isLessThan(Duration.ofMinutes(1));
             time.timePasses(SETTINGS.minPingPeriod());
             passed = passed.plus(SETTINGS.minPingPeriod());
         }

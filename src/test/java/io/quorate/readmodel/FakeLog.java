@@ -156,7 +156,7 @@ public final class FakeLog implements ReplicatedLog {
         while (!steps(uid).contains(message)) {
             long left = Duration.ofNanos(end - System.nanoTime()).toMillis();
             if (left <= 0) {
-                throw new AssertionError("never recorded: " + message + "; but: " + steps(uid));
+                throw new AssertionError("never recorded: " + message + "; the timeline has: " + steps(uid));
             }
             try {
                 wait(left);

@@ -158,7 +158,7 @@ class LiveReadModelTest {
 
         model.publish(SampleServers.topology("db1:3306", SampleServers.failed(SampleServers.primary("db1", "shop"))));
         assertThat(model.view().clusterByAlias("shop"))
-                .as("also when its primary falls silent")
+                .as("the owner keeps the alias when its primary is unreachable")
                 .map(ClusterView::name)
                 .contains("db1:3306");
 
@@ -221,7 +221,7 @@ class LiveReadModelTest {
     @Test
     void aFailingListenerDoesNotBlockOtherListeners() {
         model.subscribe(event -> {
-            throw new IllegalStateException("told to fail");
+            throw new IllegalStateException("injected failure");
         });
         List<FleetEvent> events = new ArrayList<>();
         ReadModel.Subscription subscription = model.subscribe(events::add);

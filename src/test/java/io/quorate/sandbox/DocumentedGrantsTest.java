@@ -12,7 +12,7 @@ import java.util.stream.Stream;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** Integration tests prove the documented grants only while the sandbox's account has exactly those. */
+/** Integration tests prove the documented grants only while the sandbox's account has exactly those grants. */
 class DocumentedGrantsTest {
 
     private static final Pattern GRANT =

@@ -52,7 +52,7 @@ public final class ReusedTopologies {
                     return new Lease(found.get());
                 }
             } catch (SandboxException resetFailed) {
-                System.out.println("[sandbox] servers are not used again: " + resetFailed.getMessage());
+                System.out.println("[sandbox] discarding servers that cannot be reset: " + resetFailed.getMessage());
             }
             servers.close();
         }

@@ -124,7 +124,7 @@ class SandboxIT {
             SandboxTopology.awaitCaughtUp(topology.server("lowest"), topology.primary(), TIMEOUT);
 
             String shops = "SELECT COUNT(*) FROM information_schema.schemata WHERE schema_name = 'shop'";
-            await("the database has come down the chain")
+            await("the last replica of the chain has the database")
                     .atMost(TIMEOUT)
                     .until(() -> topology.server("lowest").queryOne(shops).equals(Optional.of("1")));
             assertThat(topology.server("late").queryOne(shops)).contains("0");

@@ -47,7 +47,7 @@ final class ServerReset {
                 statement.execute(sql);
             }
         } catch (SQLException e) {
-            throw new SandboxException(server + " cannot be made as good as new: " + e.getMessage(), e);
+            throw new SandboxException(server + " cannot be reset for reuse: " + e.getMessage(), e);
         }
     }
 

@@ -119,7 +119,7 @@ public record TopologyCheck(List<Entry> entries) {
         Optional<Entry> primary =
                 primary().flatMap(server -> entryOf(server.key())).filter(entry -> !entry.isReplicating());
         if (primary.isEmpty()) {
-            return List.of("not exactly one server takes writes, but " + writable() + " of " + describe());
+            return List.of("expected one writable server that does not replicate; writable: " + writable() + "; servers: " + describe());
         }
         List<String> all = new ArrayList<>();
         for (Entry entry : entries) {
@@ -169,7 +169,7 @@ public record TopologyCheck(List<Entry> entries) {
 
     private static String describe(Entry entry) {
         return entry.server().key()
-                + (entry.isReadOnly() ? " is read-only" : " takes writes")
+                + (entry.isReadOnly() ? " is read-only" : " is writable")
                 + entry.source()
                         .map(source -> (entry.isReplicating() ? ", replicates from " : ", does not replicate from ")
                                 + source

@@ -37,7 +37,7 @@ class CatalogueTest {
                     .as("type of %s", row.name())
                     .isEqualTo(row.type().replace("uint", "integer"));
             if (row.type().equals("uint")) {
-                assertThat(key.min()).as("least of %s", row.name()).isNotNegative();
+                assertThat(key.min()).as("minimum of %s", row.name()).isNotNegative();
             }
             Object expected = CHANGED_DEFAULTS.getOrDefault(row.name(), valueOf(row, key));
             assertThat(key.defaultValue()).as("default of %s", row.name()).isEqualTo(expected);

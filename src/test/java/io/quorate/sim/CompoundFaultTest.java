@@ -25,7 +25,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Recoveries that meet further faults. Generated seeds found each of these cases. */
+/** Recoveries during which a second fault occurs. Generated seeds found each of these cases. */
 class CompoundFaultTest {
 
     private static final Duration SECOND = Duration.ofSeconds(1);
@@ -390,7 +390,7 @@ class CompoundFaultTest {
                 statement.kind() == kind && statement.server().name().equals(host);
     }
 
-    /** The leader crashes as soon as such a change is committed, the first few times. */
+    /** Crashes the leader after each of the first {@code times} commits of a change of this type. */
     private static void crashLeaderAfter(Simulation sim, Class<? extends Change> kind, int times) {
         sim.raft().listen(new SimRaft.Listener() {
             private int left = times;

@@ -335,7 +335,7 @@ public final class EventLoop implements AutoCloseable {
         handOver(task);
     }
 
-    /** The stack of each task that has been waiting without a limit since that time or longer. */
+    /** The stack of each task that has been waiting without a timeout since the given time or earlier. */
     List<String> waitingSince(long time) {
         return started.stream()
                 .filter(task -> task.wakeUp == null && task.blockedSince <= time)

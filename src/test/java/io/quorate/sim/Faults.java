@@ -34,7 +34,7 @@ public final class Faults {
         /** Only the current leader cannot reach the server. */
         CUT_FROM_LEADER;
 
-        /** Whether the server's replicas lose it too. */
+        /** Whether the server is also unreachable for its replicas. */
         boolean isReal() {
             return this != CUT_FROM_NODES && this != CUT_FROM_LEADER;
         }
@@ -180,7 +180,7 @@ public final class Faults {
         });
     }
 
-    /** The replica's SQL thread takes that long for each transaction. */
+    /** Makes the replica's SQL thread take the given time for each transaction. */
     public void slowApplier(String host, Duration perTransaction) {
         hasLag = true;
         note(host + " applies one transaction in " + perTransaction);
@@ -202,7 +202,7 @@ public final class Faults {
         errantWrites.add(simulation.server(host).commitErrant().id());
     }
 
-    /** Decides what becomes of the next statement that matches. */
+    /** Sets whether the next matching statement runs, fails or is lost. */
     public void onStatement(Predicate<Statement> condition, Fate fate) {
         statementTriggers.add(new StatementTrigger(condition, fate, () -> {}));
     }
@@ -337,9 +337,9 @@ public final class Faults {
         return Fate.EXECUTE;
     }
 
-    // What the invariants ask
+    // Queries for the invariant checks
 
-    /** See {@link Invariant}. */
+    /** Whether the server had an outage, or a lost or failed statement, since the given time. */
     boolean wasImpaired(SimServer server, long since) {
         return hadFailedStatement(server, since) || hadOutage(server, since);
     }
@@ -376,7 +376,7 @@ public final class Faults {
         return nodeFaults;
     }
 
-    /** When the latest fault began or ended, or will. */
+    /** The latest start or end of any fault. It is in the future if a fault is scheduled. */
     long lastChange() {
         return Math.max(lastChange, nodesDisturbedUntil);
     }
@@ -386,12 +386,12 @@ public final class Faults {
         return stopped.contains(server) || (errantServers.contains(server) && server.isApplierBroken());
     }
 
-    /** A node that was paused after its last check of the lease makes the server writable, although it is deposed. */
+    /** Records that a deposed leader, which was paused after its last lease check, made the server writable. */
     void madeWritableLate(SimServer server) {
         madeWritableLate.add(server);
     }
 
-    /** The same for {@code STOP REPLICA}, which then counts like an administrator's. */
+    /** Records a {@code STOP REPLICA} from a paused and deposed leader. The checks treat it as an administrator's. */
     void stoppedLate(SimServer server) {
         stopped.add(server);
     }

@@ -64,7 +64,7 @@ final class FinalStateChecks implements SimRaft.Listener {
         }
     }
 
-    /** What is still wrong; empty once the cluster has settled. */
+    /** The first violation in the current state; empty once the cluster has settled. */
     Optional<InvariantViolation> violation() {
         if (simulation.faults().hasUnfencedWriter()) {
             return unfinishedWork().map(text -> new InvariantViolation(Invariant.CONVERGENCE, text));
@@ -88,11 +88,11 @@ final class FinalStateChecks implements SimRaft.Listener {
 
     private Optional<String> unfinishedWork() {
         if (quietFor() < QUIET || simulation.leader().isEmpty()) {
-            return Optional.of("the nodes do not come to rest");
+            return Optional.of("there is no leader, or faults and recoveries have not stopped");
         }
         for (RecoveryRecord recovery : simulation.recoveries()) {
             if (recovery.isRunning() || recovery.owesHooks()) {
-                return Optional.of("recovery " + recovery.id() + (recovery.isRunning() ? " runs" : " owes its hooks"));
+                return Optional.of("recovery " + recovery.id() + (recovery.isRunning() ? " runs" : " has pending hooks"));
             }
         }
         for (SimServer server : reachable()) {
@@ -157,7 +157,7 @@ final class FinalStateChecks implements SimRaft.Listener {
                 .map(ready -> "no server is writable, but readiness says: " + ready.sentence());
     }
 
-    /** The last recovery of a primary failed and says why, or a diagnosis has a blocked recovery or none. */
+    /** The last recovery of a primary failed and says why, or a diagnosis is blocked or not actionable. */
     private boolean isRefusalRecorded(SimNode leader) {
         if (isRestartedPrimaryLeftReadOnly()) {
             return true;
@@ -203,7 +203,7 @@ final class FinalStateChecks implements SimRaft.Listener {
                 .anyMatch(period -> period.outage.needsRestart());
     }
 
-    /** An unimpaired server that replicated at the start must still do so, unless it was reported or its source is away. */
+    /** An unimpaired replica must still replicate, unless a recovery reported it or its source is down. */
     private Optional<String> strayReplica() {
         SimServer primary = primary().orElse(null);
         for (SimServer server : simulation.servers()) {
@@ -248,7 +248,7 @@ final class FinalStateChecks implements SimRaft.Listener {
                 .isPresent();
     }
 
-    /** Such a server may have no source, although it has never been the primary. */
+    /** A failed candidate may have no source, although it has never been the primary. */
     private boolean isFailedCandidate(SimServer server) {
         return isReported(server)
                 && simulation.state().recoveries().involving(server.key()).stream()
@@ -388,7 +388,7 @@ final class FinalStateChecks implements SimRaft.Listener {
                 .toList();
     }
 
-    /** A server that was cut off from an earlier leader is within reach of the present one. */
+    /** A server that was cut off from an earlier leader is reachable from the current leader. */
     private boolean hidesFromLeader(Faults.Period period) {
         return period.outage != Faults.Outage.CUT_FROM_LEADER
                 || simulation.raft().leader().map(period.cutFrom::contains).orElse(true);

@@ -16,7 +16,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** What a leader has stopped and may no longer restart is restarted by the next leader, or reported. */
+/** If a leader stops a replica and then loses its lease, the next leader restarts the replica or reports it. */
 class InterruptedUndoTest {
 
     private static final Duration DOWNTIME = Duration.ofSeconds(1);

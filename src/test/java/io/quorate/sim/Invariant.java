@@ -8,7 +8,7 @@ public enum Invariant {
     /** No task, mailbox or timer throws, and no node logs an exception or records an internal error. */
     NO_EXCEPTION,
 
-    /** No task waits forever, and none runs without pause. */
+    /** No task waits forever, and no task is in a busy loop. */
     NO_DEADLOCK,
 
     /**

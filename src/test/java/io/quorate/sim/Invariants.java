@@ -67,7 +67,7 @@ final class Invariants {
         }
     }
 
-    /** A statement without a reply holds its caller for as long as the gateway's read timeout. */
+    /** A statement without a reply blocks its caller until the gateway's read timeout expires. */
     private long settleLimit() {
         boolean hasLostStatement = simulation.servers().stream()
                 .anyMatch(server -> simulation.faults().hadFailedStatement(server, 0));
@@ -76,7 +76,7 @@ final class Invariants {
                 .toNanos();
     }
 
-    /** Returns as soon as the final state is as it must be. */
+    /** Waits until the final state satisfies all invariants, and fails if the time limit expires first. */
     void settle(Runnable stopClients) {
         long began = loop.now();
         simulation.note("settling");

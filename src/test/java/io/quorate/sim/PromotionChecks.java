@@ -24,7 +24,7 @@ import java.util.Optional;
  */
 final class PromotionChecks implements SimRaft.Listener {
 
-    /** A primary that has been back for longer must have been noticed. */
+    /** Quorate must notice within this time that a failed primary is reachable again. */
     private static final long JUST_RETURNED = Duration.ofSeconds(2).toNanos();
 
     /** Lossless semi-sync skips the stall period, but two pings must time out and a forced reconnect must fail. */
@@ -92,7 +92,7 @@ final class PromotionChecks implements SimRaft.Listener {
         Duration stall = primary.instance().semiSync().sourceEnabled()
                 ? SHORTEST_STALL
                 : simulation.configuration().duration(RecoveryKeys.PRIMARY_STALL_SECONDS);
-        // Quorate dates the last answer by its pings, and the primary may have been unreachable for it even earlier.
+        // Quorate measures the stall from the last successful ping, which may precede an earlier outage.
         long from = simulation.faults().outages(primary).get(0).from;
         return period.outage.needsRestart()
                 || Math.min(period.until, loop.now()) - from

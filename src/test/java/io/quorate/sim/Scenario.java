@@ -155,7 +155,7 @@ final class Scenario {
         }
     }
 
-    /** What is already so when the incident begins. */
+    /** Sets promotion rules and replica faults that exist before the incident begins. */
     private void prepare() {
         for (String replica : directReplicas) {
             if (oneIn(4)) {
@@ -346,7 +346,7 @@ final class Scenario {
         faults.onStatement(any -> true, fate);
     }
 
-    /** Prefers the candidate, whose failure is the hardest. */
+    /** Often picks the candidate, because its failure is the hardest to recover from. */
     private void replicaFails() {
         String replica = sim.state().recoveries().running().stream()
                 .flatMap(recovery -> recovery.undertaking().stream())

@@ -128,7 +128,7 @@ final class SimLog implements ReplicatedLog {
         }
     }
 
-    /** A new leader commits those entries of this node that it happens to have received. */
+    /** Commits a random prefix of this node's proposals, as if the new leader had received only those. */
     void commitReplicated() {
         while (!uncommitted.isEmpty()
                 && uncommitted.peek().isReplicated
@@ -162,7 +162,7 @@ final class SimLog implements ReplicatedLog {
         tasks.after(Duration.ZERO, () -> proposal.result.completeExceptionally(failure));
     }
 
-    /** New entries are committed. A follower learns that with the next message. */
+    /** Applies newly committed entries. A follower applies them only after a message delay. */
     void receive(boolean isLeader) {
         int index = raft.lastIndex();
         if (applied < index || !unapplied.isEmpty()) {
@@ -188,7 +188,7 @@ final class SimLog implements ReplicatedLog {
         }
     }
 
-    /** A heartbeat arrives. A new leader applies the whole log before it acts. */
+    /** A new leader applies the whole log before it acts. */
     void hear(Leadership current) {
         heardAt = loop.now();
         receive(current.isLeader());

@@ -13,7 +13,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeoutException;
 
-/** Carries the nodes' votes and status. A message arrives if Raft's messages do. */
+/** Carries the nodes' votes and status. A message arrives only if both nodes are connected to the Raft cluster. */
 final class SimPeers {
 
     private static final Duration LATENCY = Duration.ofMillis(1);

@@ -97,7 +97,7 @@ public final class SimTasks implements Tasks {
         return loop.inline(this, nanos(delay), action);
     }
 
-    /** Like {@link #after}, again and again. */
+    /** Like {@link #after}, but repeats at the interval. */
     void every(Duration interval, Runnable action) {
         after(interval.plusNanos(jitter()), () -> {
             every(interval, action);

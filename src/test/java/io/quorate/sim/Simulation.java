@@ -273,7 +273,7 @@ public final class Simulation {
 
     public void await(String what, BooleanSupplier condition) {
         if (!waitUntil(condition, WAIT_LIMIT)) {
-            throw new AssertionError("Waited in vain for " + what);
+            throw new AssertionError("Timed out waiting for " + what);
         }
     }
 
@@ -282,7 +282,7 @@ public final class Simulation {
         return loop.world().await(result);
     }
 
-    /** Waits until a further recovery has ended and run its hooks, and none is running. Returns the latest. */
+    /** Waits until a new recovery has ended and run its hooks, and none is running. Returns the latest. */
     public RecoveryRecord awaitRecovery() {
         await(
                 "a recovery",
@@ -297,7 +297,7 @@ public final class Simulation {
         return leader().orElseThrow();
     }
 
-    /** Stops the clients, waits until the cluster is at rest, and checks the invariants of the final state. */
+    /** Stops the clients, waits until the cluster is stable, and checks the invariants of the final state. */
     public void settle() {
         faults.disarm();
         invariants.settle(() -> clients.forEach(SimClient::stop));

@@ -16,7 +16,7 @@ enum Circumstance {
     ERRANT_GTID(25),
     LOSSLESS_SEMI_SYNC(45),
     TWO_ACKNOWLEDGEMENTS(50),
-    /** Falls back to asynchronous replication after the stock ten seconds. */
+    /** Falls back to asynchronous replication after the default ten seconds. */
     SEMI_SYNC_WITH_TIMEOUT(25),
     /** The replication account requires TLS. */
     TLS(30),
@@ -26,13 +26,13 @@ enum Circumstance {
     RESTARTED_PRIMARY(8),
     /** The primary was restarted within a downtime, but the replicas still wait to retry and show the old error. */
     STALE_IO_ERRORS(40),
-    /** The primary's network stalled for 0.7 s just before. */
+    /** The primary's network stalled for 0.7 s just before the fault. */
     RECENT_STALL(20),
     DISTANT_PRIMARY(12),
     DISTANT_REPLICA(15),
     /** The port of a dead server accepts and closes connections, as a proxy does, instead of refusing them. */
     PROXY(25),
-    /** A second takeover returns the role before the fault. */
+    /** A second takeover makes the first primary the primary again before the fault. */
     TAKEOVER_AND_BACK(30),
     /** The primary that the last takeover demoted is restored from an older copy, with its old {@code server_id}. */
     RESTORED_FROM_OLDER_COPY(25),

@@ -14,7 +14,7 @@ import java.util.stream.Collectors;
 /**
  * A logical backup of the primary's rows with their GTIDs, from which a server is rebuilt.
  *
- * @param history as {@link Transactions#of} gives it
+ * @param executedGtids as {@link Transactions#of} gives it
  * @param rows the revision of each row
  */
 record LogicalBackup(String history, String position, Map<Long, Integer> rows) {

@@ -25,7 +25,7 @@ final class LossyCrash {
      * The primary restarts, read-only, without transactions that its replicas have. It must not accept writes again,
      * because it would reuse their GTIDs. If the nodes only report the loss, the operator forces the failover.
      *
-     * @param isUnnoticed whether recoveries are disabled until the primary is back
+     * @param disablesRecoveries whether recoveries are disabled until the primary is back
      */
     static void ofPrimary(SoakEnvironment environment, boolean isUnnoticed) {
         SandboxServer primary = environment.primary();

@@ -61,7 +61,7 @@ public final class ManyFailures implements AutoCloseable {
                 victims.parallelStream().map(PrimaryFailure::of).toList();
         nodes.group()
                 .await(
-                        "the replicas of all " + count + " take rows",
+                        "the replicas of all " + count + " clusters accept writes",
                         () -> failures.stream().allMatch(PrimaryFailure::isRecovered));
         List<Duration> outages = failures.stream()
                 .map(failure -> failure.victim().application().longestGap(failure.at()))
@@ -71,7 +71,7 @@ public final class ManyFailures implements AutoCloseable {
         return outages;
     }
 
-    /** @param at a {@link System#nanoTime()} value */
+    /** @param killedAtNanos a {@link System#nanoTime()} value */
     private record PrimaryFailure(Cluster victim, long at) {
 
         static PrimaryFailure of(Cluster victim) {

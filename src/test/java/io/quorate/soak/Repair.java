@@ -113,7 +113,7 @@ final class Repair {
                 rejoinOrRebuild(server);
                 return;
             }
-            // A replica that was away during the failover still follows the former primary.
+            // A replica that was down during the failover still replicates from the former primary.
             refused.flatMap(rejoin -> refusal("relocate/" + servers).map(relocate -> rejoin + "; " + relocate))
                     .ifPresent(refusals -> SoakEnvironment.require(follows(server), refusals));
         }

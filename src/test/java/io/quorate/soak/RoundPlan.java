@@ -43,7 +43,7 @@ record RoundPlan(
         return new RoundPlan(number, fault, Map.of(Circumstance.PROXY, 0), Duration.ZERO, number, OptionalInt.empty());
     }
 
-    /** @param isAlwaysLossless whether lossless semi-sync is set instead of drawn */
+    /** @param isAlwaysLossless whether lossless semi-sync is always used instead of chosen at random */
     static RoundPlan draw(long seed, int number, ServerDistribution distribution, boolean isAlwaysLossless) {
         return draw(
                 seed,
@@ -76,7 +76,7 @@ record RoundPlan(
                 wanted.stream().filter(circumstance -> !plan.has(circumstance)).toList();
         if (!unfit.isEmpty()) {
             throw new IllegalArgumentException(
-                    unfit + " cannot be played on " + distribution + " in " + script + "; see docs/internals/soak.md");
+                    unfit + " cannot run on " + distribution + " in " + script + "; see docs/internals/soak.md");
         }
         return plan;
     }

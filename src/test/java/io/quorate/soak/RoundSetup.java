@@ -47,7 +47,7 @@ final class RoundSetup {
     /**
      * Applies the circumstances in which a takeover must succeed.
      *
-     * @param target of the first takeover
+     * @param target the replica that the first takeover promotes
      */
     void beforeTakeovers(SandboxServer target) {
         environment.setBehindProxies(plan.has(Circumstance.PROXY));
@@ -227,7 +227,7 @@ final class RoundSetup {
         environment.replicas().forEach(replica -> awaitFollows(replica, environment.primary()));
     }
 
-    /** Picks the drawn replica for a circumstance of this round, or the next one that is suitable. */
+    /** Picks the replica that the plan selected for a circumstance, or the next one that is suitable. */
     private Optional<SandboxServer> choose(Circumstance circumstance, Predicate<SandboxServer> isSuitable) {
         Optional.ofNullable(plan.circumstances().get(circumstance)).ifPresent(index -> {
             List<SandboxServer> suitable = new ArrayList<>(environment.replicas());
@@ -250,7 +250,7 @@ final class RoundSetup {
         }
     }
 
-    /** @param table to be ignored; empty to remove the filter */
+    /** @param table the table to ignore; empty to remove the filter */
     void setFilter(SandboxServer replica, String table) {
         replica.replication().stop();
         if (isMariaDb) {

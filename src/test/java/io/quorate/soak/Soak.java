@@ -68,7 +68,7 @@ public final class Soak {
      *
      * @param outage the application's longest time without an acknowledged row
      * @param lost acknowledged rows that no reachable replica had received
-     * @param beforeFencing rows that a replaced primary without lossless semi-sync acknowledged between waking and being fenced
+     * @param rowsBeforeFencing rows that a replaced primary without lossless semi-sync acknowledged between resuming and being fenced
      * @param isReplaced whether the fault made another server the primary
      * @param length of the whole round, with setup and repair
      * @param phases the name and length of each part of the round
@@ -87,8 +87,8 @@ public final class Soak {
     /**
      * Runs all rounds.
      *
-     * @param passed receives each round that passed
-     * @param failed receives the report and timeline of each failed round, with {@link Extra#KEEP_GOING}
+     * @param onPassed receives each round that passed
+     * @param onFailed receives the report and timeline of each failed round, with {@link SoakOption#KEEP_GOING}
      * @throws AssertionError unless all requested rounds ran and passed
      */
     public static void play(Sandbox sandbox, Programme programme, Consumer<Round> passed, Consumer<String> failed) {
@@ -120,7 +120,7 @@ public final class Soak {
         }
         SoakEnvironment.require(
                 remaining.isEmpty() && failures.isEmpty(),
-                "%d of %d rounds passed; failed: %s; not played within %s: %d"
+                "%d of %d rounds passed; failed: %s; not run within %s: %d"
                         .formatted(
                                 programme.count() - remaining.size() - failures.size(),
                                 programme.count(),

@@ -13,7 +13,7 @@ import java.util.Set;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/** A short fixed set of rounds that includes every circumstance; {@code bin/bench soak} plays more. */
+/** A short fixed set of rounds that includes every circumstance; {@code bin/bench soak} runs more. */
 class SoakIT {
 
     private static final Duration LIMIT = Duration.ofMinutes(6);

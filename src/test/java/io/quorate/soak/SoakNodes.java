@@ -207,7 +207,7 @@ final class SoakNodes implements AutoCloseable {
     List<JsonNode> recoveries() {
         List<JsonNode> all = new ArrayList<>();
         List<JsonNode> answers = new ArrayList<>();
-        group.await("the leader tells of recoveries", () -> {
+        group.await("the leader returns the list of recoveries", () -> {
             fleet().ifPresent(answers::add);
             return !answers.isEmpty();
         });

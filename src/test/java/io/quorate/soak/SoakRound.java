@@ -74,7 +74,7 @@ final class SoakRound {
             return injectAndCheck(prediction);
         } catch (RuntimeException | AssertionError e) {
             throw new AssertionError(
-                    "%s%s: %s%nat %s, after %s; %s; struck %s%nreadiness: %s%nlast errors of the application: %s%n%s"
+                    "%s%s: %s%nat %s, after %s; %s; faulted servers %s%nreadiness: %s%nlast errors of the application: %s%n%s"
                             .formatted(
                                     plan.fault(),
                                     plan.describeCircumstances(),
@@ -92,7 +92,7 @@ final class SoakRound {
         }
     }
 
-    /** Whether another round can be played on the same servers. */
+    /** Whether another round can run on the same servers. */
     boolean isRepaired() {
         return isRepaired;
     }
@@ -122,7 +122,7 @@ final class SoakRound {
         takeoversEndedAt = System.nanoTime();
     }
 
-    /** Returns the role to the primary that failed, if any. A server with reset logs stays a replica, to be rebuilt. */
+    /** Makes the failed primary, if any, the primary again. A server with reset logs stays a replica, to be rebuilt. */
     private void takeOverAfterTheRepair() {
         if (plan.takeoverTarget().isPresent()) {
             List<SandboxServer> targets = environment.replicas().stream()
@@ -234,7 +234,7 @@ final class SoakRound {
     }
 
     private SandboxServer awaitSuccessor(long faultAt) {
-        SoakEnvironment.await("another server takes the application's rows", () -> {
+        SoakEnvironment.await("another server accepts the application's writes", () -> {
             if (environment.faulted().size() > 1) {
                 acknowledgeIfTheSuccessorFailed();
             }
@@ -344,7 +344,7 @@ final class SoakRound {
     private int checkLoss(SandboxServer primary, List<SandboxServer> replicas, Prediction prediction) {
         Stream.concat(Stream.of(primary), replicas.stream()).forEach(server -> {
             String missing = missingOn(primary, environment.received(server));
-            require(missing.isEmpty(), primary + " lacks what " + server + " had received: " + missing);
+            require(missing.isEmpty(), primary + " lacks transactions that " + server + " had received: " + missing);
         });
         List<Acknowledgement> lost =
                 Application.missing(environment.application().acknowledgedSince(takeoversEndedAt), primary);
@@ -394,7 +394,7 @@ final class SoakRound {
         if (plan.has(Circumstance.LOSSLESS_SEMI_SYNC) && plan.acknowledgements() >= faulted.size()) {
             DataChecks.requireNone(
                     Application.missing(environment.application().acknowledgedSince(takeoversEndedAt), primary),
-                    "rows acknowledged on waking are lost");
+                    "rows that a resumed former primary acknowledged are lost");
         }
         lastCheckedRecovery = lastRecovery();
         return stray.size();

@@ -22,7 +22,7 @@ final class Transactions {
         common = history;
     }
 
-    /** The executed GTID set; on MariaDB the last GTID of each domain and server ID, in the order of their numbers. */
+    /** The executed GTID set; on MariaDB the last GTID of each domain and server ID, ordered by sequence number. */
     String of(SandboxServer server) {
         if (!server.distribution().isMariaDb()) {
             return server.replication().position().replace("\n", "");

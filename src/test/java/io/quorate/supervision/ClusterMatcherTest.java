@@ -21,7 +21,7 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
-/** In {@code seen("db1", primaryState, "db1 db2 -db3")}, a minus marks an unreachable server. */
+/** In {@code observed("db1", primaryState, "db1 db2 -db3")}, a minus marks an unreachable server. */
 class ClusterMatcherTest {
 
     private final AtomicInteger made = new AtomicInteger();
@@ -182,9 +182,9 @@ class ClusterMatcherTest {
         ClusterMatcher.Observed leaves = seen("db3", WRITABLE, "db3 db4 db5");
         watch(Duration.ofMinutes(1), stays, leaves);
         assertThat(id("db1")).contains("id1");
-        assertThat(id("db3")).as("not at rest yet").isEmpty();
+        assertThat(id("db3")).as("the new cluster is not stable yet").isEmpty();
         assertThat(state.clusters().of("db3:3306").map(ClusterRegistry.Entry::id))
-                .as("a part of where it came from")
+                .as("db3 still belongs to its original cluster")
                 .contains("id1");
 
         watch(ClusterMatcher.STABLE_AFTER, stays, leaves);

@@ -41,7 +41,7 @@ class ErrantCheckTest {
                 .orElse("unknown");
     }
 
-    /** With names in place of server UUIDs, as they are drawn. */
+    /** Replaces each server UUID with its host name, as in the topology text. */
     private static String named(GtidSet set, Topology topology) {
         String line = set.toLine();
         for (Member member : topology.members()) {

@@ -99,7 +99,7 @@ class SupervisorTest {
 
     private ClusterPolicy policy() {
         if (faults.getAndUpdate(left -> Math.max(0, left - 1)) > 0) {
-            throw new IllegalStateException("told to fail");
+            throw new IllegalStateException("injected failure");
         }
         RecoveryPolicy recovery =
                 RecoveryPolicy.DEFAULT.with(RecoveryPolicy.Scope.DEFAULT.withIntermediateSources(ClusterFilter.ALL));
@@ -126,7 +126,7 @@ class SupervisorTest {
                 anyPrimary -> true);
     }
 
-    /** The hook before the lesser recovery takes as long as the test. */
+    /** The pre-failover hook of an intermediate recovery blocks until the test releases it. */
     private HookResult hook(HookPoint point) {
         boolean isLesser = log.state().recoveries().recoveries().stream()
                 .anyMatch(r -> r.isRunning() && r.kind() == RecoveryKind.INTERMEDIATE_SOURCE);
@@ -384,7 +384,7 @@ class SupervisorTest {
         Supervisor supervisor = supervisor(Topologies.parse(drawing, begun));
         reviewAll(supervisor, drawing);
         Topology later = Topologies.parse(drawing, begun.plusSeconds(60));
-        // Behind the queued review, which must not see the later time with the earlier probes.
+        // Runs after the queued review, which must not combine the later time with the earlier probes.
         mailbox.execute(() -> {
             ahead.set(Duration.ofSeconds(60));
             observe(supervisor, later);

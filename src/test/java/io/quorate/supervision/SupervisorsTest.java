@@ -116,7 +116,7 @@ class SupervisorsTest {
     @Test
     void aFailingListenerDoesNotStopTheRouting() {
         listener = observation -> {
-            throw new IllegalStateException("told to fail");
+            throw new IllegalStateException("injected failure");
         };
         know(DB1);
 

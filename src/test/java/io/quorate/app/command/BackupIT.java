@@ -77,7 +77,7 @@ class BackupIT {
             assertThat(post(node, "/hraftd/key", ("{\"k\": \"" + value + "\"}").getBytes(StandardCharsets.UTF_8)))
                     .isEqualTo(200);
             assertThat(run(node, "backup")).isZero();
-            assertThat(run(node, "backup")).as("the file exists").isOne();
+            assertThat(run(node, "backup")).as("a backup does not overwrite an existing file").isOne();
         }
         SandboxServer backend = TestServers.shared(ServerDistribution.MYSQL_8_0);
         String schema = SharedLogs.newSchemaName();

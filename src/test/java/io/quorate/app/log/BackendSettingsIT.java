@@ -25,7 +25,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Whole nodes that start from the sample configurations, with local addresses and the backend keys. */
+/** Starts nodes from the sample configurations, overriding only the addresses, authentication and backend settings. */
 class BackendSettingsIT {
 
     private final String schema = SharedLogs.newSchemaName();

@@ -93,7 +93,7 @@ class JournalMonitorTest {
     }
 
     /**
-     * Without an answer, the handover would come after one second, a sixth of the limit. A busy machine may need half a
+     * If the check did not return, the handover would come after one second, a sixth of the limit. A busy machine may need half a
      * second to answer.
      */
     @Test

@@ -25,7 +25,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** Whole nodes and the import command. */
+/** Tests the import at startup and the import command against running nodes. */
 class ImportIT {
     @TempDir
     private Path folder;

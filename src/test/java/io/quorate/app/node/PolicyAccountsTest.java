@@ -46,7 +46,7 @@ class PolicyAccountsTest {
         setCredentialSet("billing");
         assertThat(accounts.forServer(key("db1"))).containsExactly(BILLING, COMMON);
         assertThat(accounts.forServer(key("db3")))
-                .as("never read, a replica of db1")
+                .as("db3 was never probed, but db1 lists it as a replica")
                 .containsExactly(BILLING, COMMON);
         assertThat(accounts.forServer(key("pay1"))).containsExactly(COMMON);
         assertThat(accounts.forServer(key("stranger"))).containsExactly(COMMON);

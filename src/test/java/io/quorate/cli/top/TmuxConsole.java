@@ -42,7 +42,7 @@ public final class TmuxConsole implements AutoCloseable {
         tmux(List.of("new-session", "-d", "-x", "" + COLUMNS, "-y", "40", "sh", script.toString()), variables);
     }
 
-    /** In tmux's notation: {@code Enter}, {@code C-c}, or text. */
+    /** Sends keys, written in tmux's notation: {@code Enter}, {@code C-c}, or text. */
     public void press(String... keys) {
         tmux(List.of("send-keys"), keys);
     }

@@ -88,8 +88,8 @@ public final class Browser implements AutoCloseable {
                 .filter(Files::isExecutable)
                 .findFirst();
         if (found.isEmpty()) {
-            Assumptions.abort("no browser to test the page with: none of " + paths + " is there and $" + variable
-                    + " names none (Debian: chromium and chromium-driver)");
+            Assumptions.abort("no browser for the web UI tests: none of " + paths + " exists, and $" + variable
+                    + " does not name an executable (Debian: chromium and chromium-driver)");
         }
         return found.orElseThrow();
     }
@@ -98,7 +98,7 @@ public final class Browser implements AutoCloseable {
         try {
             return Files.createTempDirectory("quorate-browser");
         } catch (IOException e) {
-            throw new UncheckedIOException("making a folder for the browser's profile", e);
+            throw new UncheckedIOException("cannot create the browser's profile folder", e);
         }
     }
 
@@ -224,7 +224,7 @@ public final class Browser implements AutoCloseable {
             files.sorted(Comparator.reverseOrder())
                     .forEach(file -> file.toFile().delete());
         } catch (IOException e) {
-            throw new UncheckedIOException("deleting the browser's profile " + profile, e);
+            throw new UncheckedIOException("cannot delete the browser's profile " + profile, e);
         }
     }
 }

@@ -312,7 +312,7 @@ class FleetPageIT {
         for (String scheme : new String[] {"light", "dark"}) {
             browser.preferColors(scheme);
             assertThat(browser.resolved(ContrastScript.LOWEST_CONTRAST))
-                    .as("weakest contrast, " + scheme)
+                    .as("lowest contrast, " + scheme)
                     .satisfies(weakest -> assertThat(Double.parseDouble(weakest.split(" ", 2)[0]))
                             .as(weakest)
                             .isGreaterThanOrEqualTo(4.5));

@@ -134,7 +134,7 @@ final class PageNode implements AutoCloseable {
         try {
             return stage.toCompletableFuture().get(60, TimeUnit.SECONDS);
         } catch (InterruptedException | ExecutionException | TimeoutException e) {
-            throw new AssertionError("the node did not do it in 60 s", e);
+            throw new AssertionError("the node's operation failed or did not finish within 60 s", e);
         }
     }
 
@@ -146,7 +146,7 @@ final class PageNode implements AutoCloseable {
     }
 
     private static <T> CompletionStage<T> refused() {
-        return CompletableFuture.failedFuture(new IllegalStateException("the page asks for nothing of the kind"));
+        return CompletableFuture.failedFuture(new IllegalStateException("this stub does not support the operation"));
     }
 
     private static final class NoDiscovery implements DiscoveryCommands {

@@ -162,7 +162,7 @@ class HraftdHandlerTest {
         node.send(write);
         post("/hraftd/key", "{\"k\":\"2\"}");
         assertThat(node.raw(write).getHeader("X-Quorate-Version").orElseThrow().value())
-                .as("the first one's answer")
+                .as("the retry returns the version of the first write")
                 .isEqualTo("1");
         assertThat(node.get("/hraftd/key/k").body()).isEqualTo("{\"k\":2}");
     }

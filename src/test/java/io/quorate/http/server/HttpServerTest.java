@@ -187,7 +187,7 @@ class HttpServerTest {
         for (int i = 0; i < 600; i++) {
             HttpResponse events = node.raw(HttpRequest.GET("/api/v2/events"));
             assertThat(events.status().intValue())
-                    .as("watcher %s, one after the other", i)
+                    .as("watcher %s, connected after the previous watcher disconnected", i)
                     .isEqualTo(200);
             TestNode.await(events.entity().getDataBytes().take(1).runWith(Sink.ignore(), node.system));
         }

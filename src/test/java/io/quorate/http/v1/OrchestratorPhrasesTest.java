@@ -8,7 +8,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** The phrases are protocol, so these tests assert text. */
+/** Clients match on orchestrator's error phrases, so these tests assert the message text. */
 class OrchestratorPhrasesTest {
 
     private static final TestNode NODE = new TestNode();

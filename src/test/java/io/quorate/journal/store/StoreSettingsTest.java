@@ -38,7 +38,7 @@ class StoreSettingsTest {
             Config without = reference().withoutPath(entry.getKey());
             String key = entry.getKey().substring(entry.getKey().lastIndexOf('.') + 1);
             assertThatThrownBy(() -> StoreSettings.from(without))
-                    .as("%s is in reference.conf but nobody reads it", entry.getKey())
+                    .as("%s is in reference.conf but StoreSettings does not read it", entry.getKey())
                     .hasMessageFindingMatch("for key '(\\w+\\.)*" + key + "'");
         }
     }

@@ -20,7 +20,7 @@ import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 
-/** What a node's connections leave behind on a backend that is paused, slow or cut off. */
+/** Tests which errors and locks a node's connections leave on a paused, slow or unreachable backend. */
 class BackendConnectionsIT {
 
     private static final ServerDistribution VERSION = ServerDistribution.MYSQL_8_0;
@@ -115,7 +115,7 @@ class BackendConnectionsIT {
             String third = store.write(session -> session.text("SELECT CONNECTION_ID()"));
             assertThat(second).isNotEqualTo(first).isNotEqualTo(third);
 
-            // The lock moves to a new connection too, and closing the store gives it up.
+            // The lock moves to a new connection too, and closing the store releases it.
             store.keepAlive();
             store.close();
             MysqlStore next = new MysqlStore(logs.settings(server.port(), Map.of()));

@@ -93,7 +93,7 @@ class SharedLogIT {
         until(() -> log.leadership().leader().isEmpty());
     }
 
-    /** A shared leader that sees the lock resigns. */
+    /** Taking the single-node lock even briefly would make the leader of the shared log resign. */
     @Test
     void aRefusedSingleNodeNeverAsksForTheLock() throws SQLException {
         SharedLog log = logs.start(server.port());

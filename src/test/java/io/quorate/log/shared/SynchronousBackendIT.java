@@ -95,7 +95,7 @@ class SynchronousBackendIT {
                 assertThatThrownBy(() -> store.write(session -> {
                             session.text("SELECT epoch FROM journal_lease FOR UPDATE");
                             galera.execute(1, "UPDATE " + logs.schema + ".journal_lease SET epoch = 1");
-                            // Returns once this member has applied the rival's update.
+                            // Returns once this member has applied the other member's update.
                             galera.execute(0, "START TRANSACTION");
                             return session.update("UPDATE journal_lease SET epoch = ?", 2);
                         }))
@@ -149,7 +149,7 @@ class SynchronousBackendIT {
         }
     }
 
-    /** The weights make the members primary in their order. */
+    /** The member weights make the group elect its primaries in list order. */
     private static void startGroup(List<SandboxServer> members) {
         List<String> addresses =
                 Stream.generate(() -> "127.0.0.1:" + FreePort.take()).limit(3).toList();

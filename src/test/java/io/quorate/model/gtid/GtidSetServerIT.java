@@ -146,7 +146,7 @@ class GtidSetServerIT {
         assertThat(left.union(right)).as(label).hasToString(answer.getString(7));
     }
 
-    /** The list omits "1-", which MySQL 8.0 accepts as empty and Quorate refuses. No server prints it. */
+    /** The list omits "1-", which MySQL 8.0 accepts as empty and Quorate refuses. No server prints such a set. */
     private void agreesOnInvalidSets(Connection connection) throws SQLException {
         for (String text : List.of(
                 "x",

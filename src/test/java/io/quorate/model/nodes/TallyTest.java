@@ -13,7 +13,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 class TallyTest {
 
-    /** Lower case marks a learner. */
+    /** A state in lower case is the vote of a learner, which does not count. */
     @ParameterizedTest
     @CsvSource({
         "FAILED, CONFIRMED",

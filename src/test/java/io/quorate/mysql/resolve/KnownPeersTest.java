@@ -52,7 +52,7 @@ class KnownPeersTest {
         assertThat(peers.source(VIP, "uuid-1", true)).isEqualTo(DB1);
         now = now.plus(Duration.ofHours(2));
         assertThat(peers.source(VIP, "uuid-1", false))
-                .as("the primary died meanwhile")
+                .as("the source is now unreachable")
                 .isEqualTo(DB1);
     }
 
@@ -106,7 +106,7 @@ class KnownPeersTest {
         peers.recordProbe(DB1, "");
         now = now.plus(Duration.ofHours(2));
         assertThat(peers.source(VIP, "", false))
-                .as("the primary died meanwhile")
+                .as("the source is now unreachable")
                 .isEqualTo(DB1);
     }
 
@@ -115,12 +115,12 @@ class KnownPeersTest {
         peers.recordProbe(DB1, "");
         registered.put(DB1, "VIP");
         registered.put(DB2, "vip");
-        assertThat(peers.source(VIP, "", false)).as("of two nobody knows which").isEqualTo(VIP);
+        assertThat(peers.source(VIP, "", false)).as("the name is ambiguous because two servers registered it").isEqualTo(VIP);
         registered.remove(DB2);
         assertThat(peers.source(VIP, "", false)).isEqualTo(DB1);
         peers.recordProbe(VIP, "");
         assertThat(peers.source(VIP, "", false))
-                .as("a server that has this name")
+                .as("a server's own name takes precedence over a registered name")
                 .isEqualTo(VIP);
     }
 

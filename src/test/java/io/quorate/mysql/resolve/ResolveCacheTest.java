@@ -29,7 +29,7 @@ class ResolveCacheTest {
         for (int i = 0; i < ResolveCache.MAX_ENTRIES; i++) {
             cache.put("host" + i, "x", later);
         }
-        assertThat(cache.content(later)).as("lapsed ones went first").hasSize(ResolveCache.MAX_ENTRIES);
+        assertThat(cache.content(later)).as("expired entries are evicted first").hasSize(ResolveCache.MAX_ENTRIES);
         cache.put("one-more", "x", later);
         assertThat(cache.content(later)).containsOnlyKeys("one-more");
     }

@@ -39,7 +39,7 @@ class SourceIdentifierTest {
         assertThat(identifier.of(ALIAS, true)).isEqualTo(DB1);
         assertThat(queries).isEqualTo(1);
         now = now.plus(Duration.ofMinutes(11));
-        assertThat(identifier.of(ALIAS, true)).as("the name has moved").isEqualTo(DB2);
+        assertThat(identifier.of(ALIAS, true)).as("the alias now points to db2").isEqualTo(DB2);
     }
 
     @Test

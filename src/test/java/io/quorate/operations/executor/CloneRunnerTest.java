@@ -16,7 +16,7 @@ import java.util.List;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
 
-/** The server's clone status decides the result, however the {@code CLONE} statement ended. */
+/** The server's clone status decides the result, regardless of how the {@code CLONE} statement ended. */
 class CloneRunnerTest {
 
     private static final InstanceKey DONOR = Topologies.key("db3");
@@ -93,12 +93,12 @@ class CloneRunnerTest {
 
         @Override
         public void prepareDonor() {
-            throw new UnsupportedOperationException("this server takes a copy");
+            throw new UnsupportedOperationException("this fake is a clone recipient, not a donor");
         }
 
         @Override
         public Optional<List<String>> tablesNotCloned() {
-            throw new UnsupportedOperationException("this server takes a copy");
+            throw new UnsupportedOperationException("this fake is a clone recipient, not a donor");
         }
 
         @Override

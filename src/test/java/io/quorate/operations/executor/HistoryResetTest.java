@@ -97,7 +97,7 @@ class HistoryResetTest {
         assertThat(stored).isEmpty();
     }
 
-    /** A server that is nothing but its history. */
+    /** A fake server that models only gtid_executed. */
     private static final class FakeHistory implements TransactionHistory {
 
         private GtidSet executed;

@@ -59,7 +59,7 @@ public final class ManualTasks implements Tasks {
         onSleep.run();
     }
 
-    /** Advances to the next timer and returns it, or to the end if none is due before. */
+    /** Advances the clock to the next timer and returns that timer. If no timer is due by the given time, advances to that time. */
     private synchronized Optional<Timer> advance(long end) {
         Optional<Timer> due = Optional.ofNullable(timers.peek()).filter(timer -> timer.dueNanos() <= end);
         due.ifPresent(timer -> timers.remove());

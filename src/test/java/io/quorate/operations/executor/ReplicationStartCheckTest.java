@@ -13,7 +13,7 @@ import java.time.Duration;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
 
-/** A replica runs, and lacks something that its source has, or nothing. */
+/** Tests the check that a started replica replicates, with and without new transactions on its source. */
 class ReplicationStartCheckTest {
 
     private static final InstanceKey REPLICA = Topologies.key("db2");
@@ -82,7 +82,7 @@ class ReplicationStartCheckTest {
         servers.server("db1").die();
         assertThat(await(new Step.AwaitReplicating(REPLICA, "", Duration.ofHours(1))))
                 .contains("it does not replicate yet, because db1:3306 is unreachable");
-        assertThat(polls()).as("about a second").isEqualTo(50);
+        assertThat(polls()).as("status queries during about one second of waiting").isEqualTo(50);
     }
 
     @Test

@@ -183,6 +183,6 @@ class CorrelationTest {
         }
         target.write("d.000003", row(1), row(7));
         assertMatchesAt("d.000003", 54);
-        assertThat(target.reads).as("reads of a hundred files").isLessThan(40);
+        assertThat(target.reads).as("reads needed to search 100 binary logs").isLessThan(40);
     }
 }

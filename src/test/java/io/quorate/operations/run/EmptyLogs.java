@@ -26,7 +26,7 @@ public interface EmptyLogs extends BinaryLogs {
 
     @Override
     default void replay(BinlogCoordinates from, Predicate<RawEvent> reader) {
-        throw new AssertionError("nobody replays them");
+        throw new AssertionError("unexpected binary log replay");
     }
 
     @Override

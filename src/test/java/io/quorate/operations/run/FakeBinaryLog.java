@@ -2,7 +2,7 @@ package io.quorate.operations.run;
 
 import io.quorate.mysql.sql.ServerException;
 
-/** The binary log of a {@link FakeServer}, which can be written to and holds nothing. */
+/** The binary log of a {@link FakeServer}, which records writes as calls and stores no events. */
 record FakeBinaryLog(FakeServer server) implements EmptyLogs {
 
     @Override

@@ -8,7 +8,7 @@ import io.quorate.mysql.FailingTransaction;
 import io.quorate.mysql.TransactionHistory;
 import java.util.Optional;
 
-/** The history of a fake server, whose binary log always agrees with its replication position. */
+/** The transaction history of a fake server, whose binary log always agrees with its replication position. */
 final class FakeHistory implements TransactionHistory {
 
     @Override

@@ -25,17 +25,17 @@ import java.util.concurrent.locks.LockSupport;
 
 /**
  * A small model of one server: its executed and received GTIDs, its source and its read-only state. Replication catches
- * up at each status query, unless it is held. Faults are set up in advance, by the name of a call.
+ * up at each status query, unless the applier is paused. Faults are set up in advance, by the name of a call.
  */
 public final class FakeServer {
 
     private static final ReplicationError REFUSED = new ReplicationError(2003, "cannot connect");
     private static final ReplicationError DUPLICATE = new ReplicationError(1062, "Duplicate entry");
 
-    /** How old its I/O error is reported to be. */
+    /** The age that the server reports for its I/O error. */
     public volatile Optional<Duration> ioErrorAge = Optional.of(Duration.ZERO);
 
-    /** If set, a status query hangs until its own connection is closed, and reports this wait. */
+    /** If set, status queries hang until their connection is closed, and the gateway reports this reply wait time. */
     public volatile Optional<Duration> silence = Optional.empty();
 
     private Optional<String> channelName = Optional.empty();
@@ -104,12 +104,12 @@ public final class FakeServer {
         return netTimeout;
     }
 
-    /** The next calls of this name fail. */
+    /** Makes every later call with this name fail. */
     public synchronized void failOn(String call, ProbeFailure.Kind kind) {
         failing.put(call, error(kind, key + " was told to fail at " + call));
     }
 
-    /** Calls of this name do not fail any more. */
+    /** Lets calls with this name succeed again. */
     public synchronized void mend(String call) {
         failing.remove(call);
     }
@@ -119,7 +119,7 @@ public final class FakeServer {
         before.put(call, action);
     }
 
-    /** The call of this name hangs until the connection is closed. */
+    /** Makes the next call with this name hang until the connection is closed, and then time out. */
     public void hangOn(String call) {
         before(call, () -> {
             try {
@@ -131,12 +131,12 @@ public final class FakeServer {
         failOn(call, ProbeFailure.Kind.TIMEOUT);
     }
 
-    /** What is received waits in the relay logs. */
+    /** Leaves received transactions unapplied in the relay logs. */
     public synchronized void holdApplying() {
         holdsApplying = true;
     }
 
-    /** Until {@link #unblock}, the SQL thread applies nothing and cannot be stopped, as far as the cause has that effect. */
+    /** Until {@link #unblock}, the SQL thread is blocked. Depending on the cause, it applies nothing, cannot be stopped, or both. */
     public synchronized void block(Blockage cause) {
         blockage = Optional.of(cause);
         holdsApplying = cause != Blockage.BACKUP_LOCK;
@@ -147,17 +147,17 @@ public final class FakeServer {
         holdsApplying = false;
     }
 
-    /** Waits that do not succeed take their whole limit, instead of ending at once. */
+    /** Makes an unsuccessful wait last for its full timeout instead of returning at once. */
     public void waitInRealTime() {
         waitsInRealTime = true;
     }
 
-    /** Its I/O thread is connected, and has received nothing from the source. */
+    /** Makes the I/O thread report that it is connected but has received no event from the source. */
     public void awaitFirstEvent() {
         awaitsFirstEvent = true;
     }
 
-    /** Its waits for GTIDs succeed whatever it has executed, as MariaDB's do once the sequence number is reached. */
+    /** Makes every GTID wait succeed, as MariaDB does once the sequence number is reached, even if transactions are missing. */
     public void endWaitsEarly() {
         endsWaitsEarly = true;
     }
@@ -169,7 +169,7 @@ public final class FakeServer {
         return isDone;
     }
 
-    /** How often it was asked what blocks it. */
+    /** Returns how often the server was queried for what blocks its SQL thread. */
     public synchronized int blockageChecks() {
         return blockageChecks;
     }
@@ -195,12 +195,12 @@ public final class FakeServer {
         return isPossible;
     }
 
-    /** The next thing that it receives and lacks stops its SQL thread. */
+    /** Makes the next new transaction stop the SQL thread with a duplicate-key error. */
     public synchronized void diverge() {
         isDiverged = true;
     }
 
-    /** The I/O thread waits for long before it tries to connect again. */
+    /** Keeps the I/O thread disconnected until a reconnect is requested, as a long retry interval would. */
     public synchronized void stayDisconnected() {
         isPatient = true;
     }
@@ -219,17 +219,17 @@ public final class FakeServer {
         place = Optional.of(end);
     }
 
-    /** An operator stops the I/O thread. */
+    /** Stops the I/O thread, as an operator would. */
     public synchronized void stopReceiving() {
         threads(true, false, false);
     }
 
-    /** A client commits there. */
+    /** Commits the transactions on this server, as a client would. */
     public synchronized void commit(GtidSet transactions) {
         executed = Optional.of(executed().union(transactions));
     }
 
-    /** An operator starts both threads. */
+    /** Starts both replication threads, as an operator would. */
     public synchronized void startReplicating() {
         threads(true, true, true);
     }
@@ -239,7 +239,7 @@ public final class FakeServer {
         busy = List.copyOf(clients);
     }
 
-    /** Its clone plugin. */
+    /** Without this call, the server has no clone plugin. */
     public synchronized void clonesBy(Cloning plugin) {
         cloning = Optional.of(plugin);
     }
@@ -291,7 +291,7 @@ public final class FakeServer {
 
     // Called by gateways.
 
-    /** Every call begins here. */
+    /** Records the call, runs the action registered for it, and throws if the server is down or the call must fail. */
     void enter(String call) throws ServerException {
         Runnable action;
         synchronized (this) {
@@ -330,7 +330,7 @@ public final class FakeServer {
         return instance;
     }
 
-    /** What a probe would see now. */
+    /** Returns the state that a probe would read now. */
     synchronized Instance seen() {
         ReplicationStatus now = status();
         return new Instance(
@@ -368,7 +368,7 @@ public final class FakeServer {
         return isUp;
     }
 
-    /** Replication takes a step. */
+    /** Receives the source's transactions and applies them, as far as the thread states and faults allow. */
     synchronized void follow(boolean isSourceUp, Optional<GtidSet> fromSource) {
         isConnected = isSourceUp && !isPatient;
         if (looksWithoutReceiving > 0) {

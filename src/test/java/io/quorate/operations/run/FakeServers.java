@@ -37,7 +37,7 @@ import java.util.Optional;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 
-/** The servers of a drawn topology; those drawn as unreachable are down. */
+/** Holds one fake server for each member of a topology. Members that are marked unreachable are down. */
 public final class FakeServers implements ServerGateways {
 
     private final Map<InstanceKey, FakeServer> servers = new TreeMap<>();
@@ -64,12 +64,12 @@ public final class FakeServers implements ServerGateways {
         return Optional.ofNullable(servers.get(key)).orElseThrow(() -> new AssertionError("no fake server " + key));
     }
 
-    /** How many take writes; more than one is a split brain. */
+    /** A count above one means a split brain. */
     public long writableAndUp() {
         return servers.values().stream().filter(s -> s.isUp() && s.isWritable()).count();
     }
 
-    /** The cluster of that name as probes would see it now, without the servers that have left it. */
+    /** Returns the cluster as probes would see it now. Reachable servers without a source are left out. */
     public Topology observed(String name, Instant now) {
         List<Observation> seen = new ArrayList<>();
         for (FakeServer server : servers.values()) {

@@ -302,7 +302,7 @@ class OperationRunTest {
         assertThat(log.state().notes().aliasOverrides().get("db1:3306")).isEqualTo("shop");
     }
 
-    // ---- the same request again
+    // ---- repeated requests
 
     private OperationRequest underId(Operation operation) {
         return OperationRequest.of(operation, "ann").underId("r1");

@@ -25,7 +25,7 @@ import java.util.concurrent.Executors;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
-/** A replica was placed below another source by file and position, and does not replicate there. */
+/** Tests the rollback after a replica is moved by file and position and fails to replicate from its new source. */
 class ReturnToSourceTest {
 
     private static final InstanceKey OLD = Topologies.key("db1");

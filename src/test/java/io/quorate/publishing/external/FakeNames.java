@@ -20,7 +20,7 @@ final class FakeNames implements HostNames {
 
     @Override
     public CompletionStage<Void> connect(InstanceKey key) {
-        return CompletableFuture.failedFuture(new IllegalStateException("not asked for"));
+        return CompletableFuture.failedFuture(new IllegalStateException("unexpected call of connect"));
     }
 
     @Override

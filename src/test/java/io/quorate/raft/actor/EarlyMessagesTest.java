@@ -50,7 +50,7 @@ class EarlyMessagesTest {
         try {
             RaftTransport senderTransport = open(senderSystem);
             countDeadLetters(receiverSystem);
-            Nodes.until("something comes too early", () -> {
+            Nodes.until("a message arrives before the transport has started", () -> {
                 senderTransport.send(receiver.address(), message(sender));
                 return early.get() > 0;
             });
@@ -58,7 +58,7 @@ class EarlyMessagesTest {
             long end = System.nanoTime() + OBSERVATION_PERIOD.toNanos();
             while (System.nanoTime() - end < 0) {
                 long before = received.get();
-                Nodes.until("the next message is heard", () -> {
+                Nodes.until("the next message is received", () -> {
                     senderTransport.send(receiver.address(), message(sender));
                     return received.get() > before;
                 });

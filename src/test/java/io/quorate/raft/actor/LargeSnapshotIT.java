@@ -32,7 +32,7 @@ class LargeSnapshotIT {
             // On a busy machine, storing 100 MB outlasts the deadline of the answer; the snapshot is still taken.
             var unused = leader.snapshot();
             Nodes.until(
-                    "the log is cut", () -> leader.raft().orElseThrow().log().firstIndex() > WORDS / 2);
+                    "the leader has compacted its log", () -> leader.raft().orElseThrow().log().firstIndex() > WORDS / 2);
             long term = leader.leaderInfo().term();
             RaftNode<List<String>> empty = nodes.start(nodes.addresses().get(2), LargeSnapshotIT::withLongTimeouts);
             int answered = 0;
@@ -40,12 +40,12 @@ class LargeSnapshotIT {
             while (empty.state().size() < WORDS) {
                 Nodes.get(pending);
                 pending = leader.propose(Words.bytes("small " + answered++), Optional.empty());
-                assertThat(leader.leadsNow()).as("the leader stays").isTrue();
+                assertThat(leader.leadsNow()).as("the leader keeps its lease").isTrue();
             }
             Nodes.get(pending);
             int all = WORDS + answered;
-            Nodes.until("everything is there", () -> empty.state().size() == all);
-            assertThat(answered).as("commands that went on").isGreaterThan(20);
+            Nodes.until("the new node has applied every entry", () -> empty.state().size() == all);
+            assertThat(answered).as("proposals completed during the snapshot transfer").isGreaterThan(20);
             assertThat(leader.leaderInfo().term()).as("no election").isEqualTo(term);
         }
     }

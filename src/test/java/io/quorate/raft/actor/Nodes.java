@@ -154,7 +154,7 @@ final class Nodes implements AutoCloseable {
 
     /** Repeats the transfer until the node leads, because a transfer can time out on a busy machine. */
     void transferLeadershipTo(RaftNode<List<String>> next) {
-        until("it leads", () -> {
+        until("the target node is the leader", () -> {
             if (!next.leadsNow()) {
                 var unused = leader().transfer(Optional.of(next.settings().node()));
             }
@@ -165,7 +165,7 @@ final class Nodes implements AutoCloseable {
     RaftNode<List<String>> follower() {
         RaftNode<List<String>> leader = leader();
         until(
-                "followers",
+                "all nodes agree on the leader",
                 () -> all().stream()
                         .allMatch(n -> n.leaderInfo()
                                 .leader()
@@ -185,7 +185,7 @@ final class Nodes implements AutoCloseable {
 
     static <T> T retryWhileNotProposed(Supplier<T> request) {
         List<T> answers = new ArrayList<>();
-        until("an answer", () -> {
+        until("the request is accepted", () -> {
             try {
                 answers.add(request.get());
                 return true;
@@ -213,7 +213,7 @@ final class Nodes implements AutoCloseable {
         long end = System.nanoTime() + TIMEOUT.toNanos();
         while (!condition.getAsBoolean()) {
             if (System.nanoTime() - end > 0) {
-                throw new AssertionError("waited " + TIMEOUT + " in vain for: " + what);
+                throw new AssertionError("waited " + TIMEOUT + " without success for: " + what);
             }
             LockSupport.parkNanos(5_000_000);
         }

@@ -137,7 +137,7 @@ class PeerRouterTest {
                     .as("member: %s", payload)
                     .isFalse();
             assertThat(accepts(UNBOUND, OTHER_INCARNATION, payload))
-                    .as("named: %s", payload)
+                    .as("member without a known incarnation: %s", payload)
                     .isFalse();
         }
     }

@@ -93,7 +93,7 @@ class RaftActorTest {
 
             @Override
             public void receive(Consumer<WireMessage> sink) {
-                throw new AssertionError("the replica does not listen by itself");
+                throw new AssertionError("RaftActor must not register a receiver with the transport");
             }
         };
     }
@@ -218,7 +218,7 @@ class RaftActorTest {
         assertThatThrownBy(snapshot::join).hasCauseInstanceOf(NotProposed.class);
     }
 
-    /** The reply to a hello promises nothing, so it needs no disk write. */
+    /** The reply to a hello does not depend on durable state, so it needs no disk write. */
     @Test
     void aHelloIsAnsweredAtOnce() {
         actor.run(new RaftActor.Inbound(from(new Payload.Hello(true, false, List.of(), Map.of()))));
@@ -271,7 +271,7 @@ class RaftActorTest {
 
         Payload refusal = new Payload.Refused(again.request().text(), "this node is not the leader");
         actor.run(new RaftActor.Inbound(from(OTHER, refusal)));
-        assertThat(answer).as("the former leader has no say in it").isNotDone();
+        assertThat(answer).as("a refusal from the former leader is ignored").isNotDone();
         actor.run(new RaftActor.Inbound(from(THIRD, refusal)));
         assertThat(answer).isCompletedExceptionally();
     }

@@ -41,7 +41,7 @@ class RaftNodeLifecycleIT {
             nodes.stop(address);
             deleteDatabase(nodes, address);
             nodes.start(address);
-            Nodes.until("it has the log and votes", () -> isVoter(nodes, address));
+            Nodes.until("the wiped node is a voter again", () -> isVoter(nodes, address));
             assertThat(nodes.node(address).state()).containsExactly("one");
             assertThat(nodes.leader()
                             .raft()
@@ -59,15 +59,15 @@ class RaftNodeLifecycleIT {
         try (Nodes nodes = new Nodes(folder, 3)) {
             nodes.faults.isolateFirstLeader();
             nodes.addresses().forEach(nodes::start);
-            Nodes.until("a founder", () -> !nodes.faults.isolated().isEmpty());
+            Nodes.until("the first leader is isolated", () -> !nodes.faults.isolated().isEmpty());
             String founder = nodes.faults.isolated().iterator().next();
             Nodes.until(
-                    "it has given up, and another one leads",
+                    "another node is the leader",
                     () -> !nodes.leader().settings().address().equals(founder));
             Nodes.propose(nodes.leader(), "one");
             nodes.faults.heal();
-            Nodes.until("it has the log", () -> nodes.node(founder).state().equals(List.of("one")));
-            Nodes.until("it votes", () -> isVoter(nodes, founder));
+            Nodes.until("the first leader has the new leader's log", () -> nodes.node(founder).state().equals(List.of("one")));
+            Nodes.until("the node is a voter", () -> isVoter(nodes, founder));
         }
     }
 
@@ -81,19 +81,19 @@ class RaftNodeLifecycleIT {
             nodes.faults.isolateFirstLeader();
             nodes.start(nodes.addresses().get(0));
             nodes.start(nodes.addresses().get(1));
-            Nodes.until("a founder", () -> !nodes.faults.isolated().isEmpty());
+            Nodes.until("the first leader is isolated", () -> !nodes.faults.isolated().isEmpty());
             String founder = nodes.faults.isolated().iterator().next();
             RaftNode<List<String>> unheard = nodes.start(nodes.addresses().get(2));
             Nodes.until(
-                    "the other two have founded theirs",
+                    "the other two nodes have bootstrapped a cluster",
                     () -> nodes.all().stream()
                             .filter(node -> !node.settings().address().equals(founder))
                             .allMatch(node -> node.leaderInfo().leader().isPresent()));
             nodes.transferLeadershipTo(unheard);
             Nodes.propose(unheard, "one");
             nodes.faults.heal();
-            Nodes.until("it has the log", () -> nodes.node(founder).state().equals(List.of("one")));
-            Nodes.until("it votes", () -> isVoter(nodes, founder));
+            Nodes.until("the first leader has the new leader's log", () -> nodes.node(founder).state().equals(List.of("one")));
+            Nodes.until("the node is a voter", () -> isVoter(nodes, founder));
         }
     }
 
@@ -132,7 +132,7 @@ class RaftNodeLifecycleIT {
             copyIfExists(nodes, second, first, "-wal");
             nodes.start(second);
             nodes.start(first);
-            Nodes.until("it is admitted with its new life", () -> isVoter(nodes, first));
+            Nodes.until("the node is admitted with a new incarnation", () -> isVoter(nodes, first));
             assertThat(nodes.node(first).state()).containsExactly("one");
         }
     }
@@ -143,21 +143,21 @@ class RaftNodeLifecycleIT {
             nodes.addresses().forEach(address -> nodes.start(address, s -> withMarkerFolder(s)));
             Nodes.propose(nodes.leader(), "one");
             String address = nodes.follower().settings().address();
-            Nodes.until("it is admitted", () -> isVoter(nodes, address));
+            Nodes.until("the follower is admitted as a voter", () -> isVoter(nodes, address));
             Object oldIncarnation = incarnation(nodes, address);
             nodes.stop(address);
             Path backup = folder.resolve("backup.db");
             Files.copy(nodes.database(address), backup);
             nodes.start(address, s -> withMarkerFolder(s));
             Nodes.propose(nodes.leader(), "two");
-            Nodes.until("it has both", () -> nodes.node(address).state().size() == 2);
+            Nodes.until("the follower has applied both entries", () -> nodes.node(address).state().size() == 2);
             Nodes.get(nodes.node(address).snapshot());
-            Nodes.until("the marker says so", () -> markerIndex(address) > 0);
+            Nodes.until("the marker file records a log index", () -> markerIndex(address) > 0);
             nodes.stop(address);
             deleteDatabase(nodes, address);
             Files.copy(backup, nodes.database(address));
             nodes.start(address, s -> withMarkerFolder(s));
-            Nodes.until("it is admitted", () -> isVoter(nodes, address));
+            Nodes.until("the follower is admitted as a voter", () -> isVoter(nodes, address));
             assertThat(incarnation(nodes, address)).isNotEqualTo(oldIncarnation);
             assertThat(nodes.node(address).state()).containsExactly("one", "two");
         }
@@ -204,7 +204,7 @@ class RaftNodeLifecycleIT {
                     .filter(other -> !other.equals(address))
                     .toList()
                     .forEach(nodes::stop);
-            Nodes.until("it gives up", () -> !leader.leaderInfo().isSelf());
+            Nodes.until("the leader steps down", () -> !leader.leaderInfo().isSelf());
             assertThat(leader.leadsNow()).isFalse();
             assertThatThrownBy(() -> Nodes.proposeOnce(leader, "lost")).isInstanceOf(NotProposed.class);
             assertThatThrownBy(() -> Nodes.get(leader.readBarrier())).isInstanceOf(NotProposed.class);
@@ -217,17 +217,17 @@ class RaftNodeLifecycleIT {
             nodes.startAll();
             // Until all nodes are admitted, there may be no majority without the leader.
             Nodes.until(
-                    "all count",
+                    "all peers are admitted",
                     () -> nodes.leader().raft().orElseThrow().peers().values().stream()
                             .allMatch(peer -> peer.isAdmitted()));
             Nodes.propose(nodes.leader(), "zero");
             RaftNode<List<String>> old = nodes.leader();
             nodes.faults.isolate(old.settings().address());
-            Nodes.until("another leads", () -> nodes.all().stream().anyMatch(n -> n != old && n.leadsNow()));
+            Nodes.until("another node is the leader", () -> nodes.all().stream().anyMatch(n -> n != old && n.leadsNow()));
             assertThat(old.leadsNow()).isFalse();
             Nodes.propose(nodes.leader(), "one");
             nodes.faults.heal();
-            Nodes.until("it follows", () -> old.state().equals(List.of("zero", "one")));
+            Nodes.until("the old leader has caught up", () -> old.state().equals(List.of("zero", "one")));
         }
     }
 
@@ -243,10 +243,10 @@ class RaftNodeLifecycleIT {
                 Nodes.propose(nodes.leader(), padding + i);
             }
             Nodes.until(
-                    "the log is cut",
+                    "the leader has compacted its log",
                     () -> nodes.leader().raft().orElseThrow().log().firstIndex() > 50);
             RaftNode<List<String>> back = nodes.start(late, s -> s.withRaft(tiny));
-            Nodes.until("it has all", () -> back.state().size() == 100);
+            Nodes.until("the lagging node has all 100 entries", () -> back.state().size() == 100);
             nodes.stop(late);
             RaftNode<List<String>> again = nodes.start(late, s -> s.withRaft(tiny));
             Nodes.get(again.ready());
@@ -273,7 +273,7 @@ class RaftNodeLifecycleIT {
                     0,
                     new TreeMap<>(Map.of(RaftNodeSettings.ADDRESS, second)));
             change(first, new MembershipChange.AddLearner(learner));
-            Nodes.until("it votes", () -> isVoter(nodes, second));
+            Nodes.until("the node is a voter", () -> isVoter(nodes, second));
             assertThat(joiner.state()).containsExactly("one");
             nodes.transferLeadershipTo(joiner);
             change(joiner, new MembershipChange.Remove(first.settings().node()));
@@ -289,11 +289,11 @@ class RaftNodeLifecycleIT {
             RaftNode<List<String>> removed = nodes.follower();
             String address = removed.settings().address();
             change(leader, new MembershipChange.Remove(removed.settings().node()));
-            Nodes.until("it knows", () -> removed.removed().isPresent());
+            Nodes.until("the node learns of its removal", () -> removed.removed().isPresent());
             assertThat(removed.removed().orElseThrow())
                     .contains(address + ", was removed from the Raft cluster")
                     .contains("quorate raft add " + address);
-            Nodes.until("it has no leader", () -> removed.leaderInfo().leader().isEmpty());
+            Nodes.until("the removed node has no leader", () -> removed.leaderInfo().leader().isEmpty());
             assertThatThrownBy(() -> Nodes.proposeOnce(removed, "lost"))
                     .isInstanceOf(NotProposed.class)
                     .hasMessage(removed.removed().orElseThrow());
@@ -307,18 +307,18 @@ class RaftNodeLifecycleIT {
                             Suffrage.LEARNER,
                             0,
                             new TreeMap<>(Map.of(RaftNodeSettings.ADDRESS, address)))));
-            Nodes.until("it votes again", () -> isVoter(nodes, address));
+            Nodes.until("the removed node is a voter again", () -> isVoter(nodes, address));
             assertThat(removed.removed()).isEmpty();
             assertThat(removed.state()).containsExactly("one");
         }
     }
 
-    /** Docker and others kill after ten seconds. */
+    /** By default, Docker sends SIGKILL ten seconds after SIGTERM. */
     @Test
     void aNodeShutsDownWithinTenSecondsWhenItsPeersAreDown() {
         try (Nodes nodes = new Nodes(folder, 3)) {
             nodes.addresses().forEach(address -> nodes.start(address, RaftNodeSettings::withAkkaCluster));
-            Nodes.until("three are up", () -> nodes.addresses().stream().allMatch(a -> nodes.clusterSize(a) == 3));
+            Nodes.until("all three nodes are up in the Akka cluster", () -> nodes.addresses().stream().allMatch(a -> nodes.clusterSize(a) == 3));
             nodes.stop(nodes.addresses().get(0));
             nodes.stop(nodes.addresses().get(1));
             long began = System.nanoTime();
@@ -343,7 +343,7 @@ class RaftNodeLifecycleIT {
                             new TreeMap<>(Map.of(RaftNodeSettings.ADDRESS, "node_4:1")))));
             nodes.stop(address);
             nodes.start(address, RaftNodeSettings::withAkkaCluster);
-            Nodes.until("it is in its Akka cluster", () -> nodes.clusterSize(address) == 1);
+            Nodes.until("the node has joined its Akka cluster", () -> nodes.clusterSize(address) == 1);
             assertThat(Nodes.propose(nodes.leader(), "one")).isEqualTo("1");
         }
     }
@@ -355,7 +355,7 @@ class RaftNodeLifecycleIT {
             List<String> wanted = nodes.addresses().subList(1, 4);
             old.forEach(address -> nodes.start(address, s -> withNodeList(s, old)));
             Nodes.propose(nodes.leader(), "one");
-            Nodes.until("the list is noted", () -> nodes.leader().applied().index() >= 3);
+            Nodes.until("the node list is recorded in the Raft log", () -> nodes.leader().applied().index() >= 3);
             for (String address : old) {
                 nodes.stop(address);
                 if (wanted.contains(address)) {
@@ -364,7 +364,7 @@ class RaftNodeLifecycleIT {
             }
             nodes.start(wanted.get(2), s -> withNodeList(s, wanted));
             Nodes.until(
-                    "the group is the new list",
+                    "the voters match the new node list",
                     () -> ids(nodes.leader()).equals(wanted.stream().sorted().toList()));
             assertThat(nodes.leader().state()).containsExactly("one");
         }

@@ -53,7 +53,7 @@ class RolledBackStoreIT {
 
             nodes.stop(another(nodes, victim, address(nodes.leader())));
             Nodes.propose(nodes.leader(), "last");
-            Nodes.until("the victim applies", () -> nodes.node(victim).state().contains("last"));
+            Nodes.until("the rolled-back node applies the last entry", () -> nodes.node(victim).state().contains("last"));
             assertThat(nodes.node(victim).state()).containsSubsequence(KEYS);
         }
     }
@@ -78,7 +78,7 @@ class RolledBackStoreIT {
             nodes.faults.cut(lagging, holder);
             nodes.faults.isolated().clear();
             Nodes.until(
-                    "the holder is heard",
+                    "the lagging node reports that it is not ready",
                     () -> state(nodes, lagging).whyNotReady().isPresent());
             Nodes.get(nodes.start(victim).ready());
 

@@ -14,7 +14,7 @@ import java.util.Optional;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Real actor systems, Artery on loopback, SQLite journals. */
+/** Tests three nodes with real actor systems, Artery on the loopback interface and SQLite journals. */
 class ThreeNodesIT {
 
     @TempDir
@@ -28,7 +28,7 @@ class ThreeNodesIT {
             assertThat(Nodes.propose(leader, "one")).isEqualTo("1");
             assertThat(Nodes.propose(leader, "two")).isEqualTo("2");
             Nodes.until(
-                    "all nodes have it",
+                    "all nodes have both entries",
                     () -> nodes.all().stream().allMatch(node -> node.state().equals(List.of("one", "two"))));
         }
     }
@@ -72,7 +72,7 @@ class ThreeNodesIT {
             RaftNode<List<String>> next = nodes.leader();
             Nodes.propose(next, "two");
             RaftNode<List<String>> back = nodes.start(address);
-            Nodes.until("it has caught up", () -> back.state().equals(List.of("one", "two")));
+            Nodes.until("the restarted node has caught up", () -> back.state().equals(List.of("one", "two")));
         }
     }
 
@@ -100,7 +100,7 @@ class ThreeNodesIT {
             Nodes.propose(leader, "one");
             long last = leader.applied().index();
             Nodes.until(
-                    "all are there and have everything",
+                    "all members are reported as active and caught up",
                     () -> follower.memberActivity().size() == 3
                             && follower.memberActivity().stream().allMatch(s -> s.active() && s.match() >= last));
             RaftNode<List<String>> third = nodes.all().stream()
@@ -109,7 +109,7 @@ class ThreeNodesIT {
                     .orElseThrow();
             nodes.stop(third.settings().address());
             Nodes.until(
-                    "the third is silent",
+                    "the stopped node is reported as inactive",
                     () -> follower.memberActivity().stream()
                             .anyMatch(s -> s.node().equals(third.settings().node())
                                     && !s.active()
@@ -118,7 +118,7 @@ class ThreeNodesIT {
                                             .isPresent()));
             nodes.stop(leader.settings().address());
             Nodes.until(
-                    "who hears no leader knows nothing of the others",
+                    "the follower reports no member activity without a leader",
                     () -> follower.memberActivity().isEmpty());
         }
     }
@@ -127,12 +127,12 @@ class ThreeNodesIT {
     void theAkkaClusterFormsAfterTheElectionAndTakesARestartedNodeBack() {
         try (Nodes nodes = new Nodes(folder, 3)) {
             nodes.addresses().forEach(address -> nodes.start(address, RaftNodeSettings::withAkkaCluster));
-            Nodes.until("three are up", () -> nodes.addresses().stream().allMatch(a -> nodes.clusterSize(a) == 3));
+            Nodes.until("all three nodes are up in the Akka cluster", () -> nodes.addresses().stream().allMatch(a -> nodes.clusterSize(a) == 3));
             String address = nodes.leader().settings().address();
             nodes.stop(address);
             Nodes.propose(nodes.leader(), "one");
             nodes.start(address, RaftNodeSettings::withAkkaCluster);
-            Nodes.until("it is up again", () -> nodes.clusterSize(address) == 3);
+            Nodes.until("the restarted node has rejoined the Akka cluster", () -> nodes.clusterSize(address) == 3);
         }
     }
 
@@ -143,9 +143,9 @@ class ThreeNodesIT {
             nodes.start(nodes.addresses().get(1));
             Nodes.propose(nodes.leader(), "one");
             RaftNode<List<String>> late = nodes.start(nodes.addresses().get(2));
-            Nodes.until("it has the log", () -> late.state().equals(List.of("one")));
+            Nodes.until("the late node has the log", () -> late.state().equals(List.of("one")));
             Nodes.until(
-                    "it counts",
+                    "all peers are admitted",
                     () -> nodes.leader().raft().orElseThrow().peers().values().stream()
                             .allMatch(peer -> peer.isAdmitted()));
             nodes.stop(nodes.addresses().get(0));
@@ -171,9 +171,9 @@ class ThreeNodesIT {
                 assertThat(leader.leadsNow()).isFalse();
                 statement.execute("ROLLBACK");
             }
-            Nodes.until("another leads", () -> nodes.all().stream().anyMatch(n -> n != leader && n.leadsNow()));
+            Nodes.until("another node is the leader", () -> nodes.all().stream().anyMatch(n -> n != leader && n.leadsNow()));
             Nodes.until(
-                    "the others have what was acknowledged",
+                    "the other nodes have both acknowledged entries",
                     () -> nodes.all().stream()
                             .filter(n -> n != leader)
                             .allMatch(n -> n.state().equals(List.of("one", "two"))));

@@ -23,7 +23,7 @@ class TlsTest {
             nodes.addresses().forEach(address -> nodes.start(address, s -> s.withTls(files)));
             assertThat(Nodes.propose(nodes.leader(), "one")).isEqualTo("1");
             Nodes.until(
-                    "all have it",
+                    "all nodes have the entry",
                     () -> nodes.all().stream().allMatch(n -> n.state().size() == 1));
         }
     }

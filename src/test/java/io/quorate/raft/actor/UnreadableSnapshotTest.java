@@ -111,7 +111,7 @@ class UnreadableSnapshotTest {
             RaftNode<List<String>> full = leader(nodes, withKeepEntries(2));
             fill(full);
             Nodes.until(
-                    "the log begins behind the snapshot before",
+                    "the log is compacted past the previous snapshot",
                     () -> full.raft().orElseThrow().log().firstIndex() > WORDS * 2 / 3 + 3);
             Nodes.propose(full, "written after that");
             nodes.stop(address);
@@ -126,7 +126,7 @@ class UnreadableSnapshotTest {
 
     private static RaftNode<List<String>> leader(Nodes nodes, UnaryOperator<RaftNodeSettings> change) {
         RaftNode<List<String>> node = nodes.start(nodes.addresses().get(0), change);
-        Nodes.until("it leads", node::leadsNow);
+        Nodes.until("the node is the leader", node::leadsNow);
         return node;
     }
 }

@@ -32,7 +32,7 @@ class WriteQueueTest {
         queue.add(step(2, List.of(term(2)), List.of(VOTE)));
         queue.add(step(3, List.of(term(3)), List.of()));
         assertThat(queue.next(0)).as("one batch at a time").isEmpty();
-        assertThat(queue.written(1)).as("promised by the second").isEmpty();
+        assertThat(queue.written(1)).as("the vote depends on the second write").isEmpty();
         assertThat(queue.next(0)).contains(new WriteQueue.Batch(3, List.of(term(2), term(3))));
         assertThat(queue.written(3)).containsExactly(VOTE);
     }

@@ -192,7 +192,7 @@ class RaftChaosTest {
             assertThat(leader.state.commitIndex()).isGreaterThanOrEqualTo(index);
             for (Member member : leader.state.configuration().orElseThrow().members()) {
                 assertThat(group.node(member.id().text()).state.appliedIndex())
-                        .as(member.id() + " has applied")
+                        .as(member.id() + ": applied index")
                         .withFailMessage(() -> group.nodes.values().stream()
                                 .map(node -> node.state + " " + node.state.peers())
                                 .toList()

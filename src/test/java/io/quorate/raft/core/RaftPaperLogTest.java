@@ -147,7 +147,7 @@ class RaftPaperLogTest {
         group.settle();
         group.run(Duration.ofMillis(300));
         assertThat(leader.state.commitIndex())
-                .as("with the entry of its own term")
+                .as("commit index after an entry of the leader's own term is replicated")
                 .isGreaterThanOrEqualTo(3);
     }
 

@@ -148,7 +148,7 @@ class RaftPaperMembershipTest {
         TinyNode old = group.elect();
         assertThat(change(new Remove(id("a")))).isInstanceOf(ChangeAnswer.Done.class);
         assertThat(old.state.role()).isEqualTo(Role.FOLLOWER);
-        assertThat(group.leader()).as("without any timeout").isPresent();
+        assertThat(group.leader()).as("a new leader exists without waiting for an election timeout").isPresent();
         int sent = group.sent.size();
         group.run(Duration.ofSeconds(5));
         assertThat(group.sent.subList(sent, group.sent.size()))
@@ -163,7 +163,7 @@ class RaftPaperMembershipTest {
         group.run(Duration.ofSeconds(5));
         group.heal();
         group.run(Duration.ofSeconds(10));
-        assertThat(group.state("c").role()).as("does not know it").isEqualTo(Role.PRE_CANDIDATE);
+        assertThat(group.state("c").role()).as("c does not know that it was removed").isEqualTo(Role.PRE_CANDIDATE);
         assertThat(group.leader()).contains(leader);
         assertThat(leader.state.term()).isEqualTo(1);
         assertThat(leader.state.leadsAt(group.now)).isTrue();
@@ -255,7 +255,7 @@ class RaftPaperMembershipTest {
         assertThat(cluster.state("a").configuration()).contains(named);
         cluster.node("b").crash();
         cluster.run(Duration.ofSeconds(3));
-        assertThat(cluster.leader()).as("c does not count").isEmpty();
+        assertThat(cluster.leader()).as("c does not count towards the majority before it is bound").isEmpty();
         cluster.node("b").restart();
         TinyNode leader = cluster.elect();
         leader.step(new Input.ChangeMembership(1, new Bind(id("c"), incarnation("c"))));
@@ -265,7 +265,7 @@ class RaftPaperMembershipTest {
                 .filter(n -> !n.equals(leader) && !n.id.equals(id("c")))
                 .forEach(TinyNode::crash);
         cluster.run(Duration.ofSeconds(2));
-        assertThat(cluster.leader()).as("now it does").contains(leader);
+        assertThat(cluster.leader()).as("c counts towards the majority after it is bound").contains(leader);
     }
 
     @Test

@@ -40,7 +40,7 @@ class RaftPaperVoteTest {
         return answers.get(answers.size() - 1);
     }
 
-    @ParameterizedTest(name = "candidate to {0} of term {1}: {2}")
+    @ParameterizedTest(name = "candidate with last index {0} and last term {1}: granted {2}")
     @CsvSource({"3, 2, true", "4, 2, true", "2, 2, false", "9, 1, false", "1, 3, true"})
     void aVoteGoesToALogThatIsAtLeastAsUpToDate(long lastIndex, long lastTerm, boolean granted) {
         voter(1, 2, 2);
@@ -155,6 +155,6 @@ class RaftPaperVoteTest {
         group.node("c").crash();
         group.run(Duration.ofSeconds(3));
         assertThat(group.state("a").role()).isNotEqualTo(Role.LEADER);
-        assertThat(group.state("b").log().lastIndex()).as("content flows to it").isEqualTo(3);
+        assertThat(group.state("b").log().lastIndex()).as("b still receives entries").isEqualTo(3);
     }
 }

@@ -92,7 +92,7 @@ class RollbackTest {
         assertThat(group.state("b").whyNotReady()).isEmpty();
     }
 
-    /** After a restart, a knows that it has the entries, but not that they are committed. */
+    /** After a restart, node a knows that it has the entries, but not that they are committed. */
     @Test
     void theNodeWithTheLongestLogWinsEvenIfItRestartsLast() {
         rollBackBWhileCLags();

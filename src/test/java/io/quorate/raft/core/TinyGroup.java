@@ -175,7 +175,7 @@ final class TinyGroup {
     PeerStatus peer(String leader, String name) {
         PeerStatus status = state(leader).peers().get(id(name));
         if (status == null) {
-            throw new AssertionError(leader + " keeps nothing of " + name);
+            throw new AssertionError(leader + " has no peer status for " + name);
         }
         return status;
     }
@@ -207,7 +207,7 @@ final class TinyGroup {
             }
         }
         if (!network.isEmpty()) {
-            throw new AssertionError("messages go round for ever: " + network.peekFirst());
+            throw new AssertionError("message delivery does not terminate: " + network.peekFirst());
         }
     }
 

@@ -149,7 +149,7 @@ final class WingGongSearch {
 
     private static Event returnOf(Event call) {
         if (call.match == null) {
-            throw new IllegalStateException("a return has no return");
+            throw new IllegalStateException("expected a call event, but got a return event");
         }
         return call.match;
     }

@@ -60,10 +60,10 @@ final class Application {
     void restore(SnapshotMeta meta) {
         StoredSnapshot stored = machine.snapshot(meta.index())
                 .orElseThrow(() -> new SimulationFailure(
-                        "snapshot is there", machine.id() + " needs " + meta + ", which it did not store"));
+                        "a snapshot is stored before it is restored", machine.id() + " needs " + meta + ", which it did not store"));
         if (meta.index() < index()) {
             throw new SimulationFailure(
-                    "state never goes back", machine.id() + " restores " + meta + " after applying " + index());
+                    "the applied index never decreases", machine.id() + " restores " + meta + " after applying " + index());
         }
         store = RegisterStore.restore(stored.content());
         position = Optional.of(meta);
@@ -120,7 +120,7 @@ final class Application {
             configurationIndex = entry.index();
         }
         Configuration activeConfiguration = configuration.orElseThrow(() -> new SimulationFailure(
-                "founded by its first entry", machine.id() + " applies " + entry + " before any configuration"));
+                "the first entry is a configuration", machine.id() + " applies " + entry + " before any configuration"));
         world.rules().onApply(machine, index(), entry, store, answer, first);
         positionBefore = position;
         position = Optional.of(new SnapshotMeta(
@@ -130,7 +130,7 @@ final class Application {
 
     void await(long index, long term, Request request) {
         if (index <= index()) {
-            throw new SimulationFailure("answers fit questions", "proposed at " + index + ", applied before that");
+            throw new SimulationFailure("responses match their requests", "proposed at " + index + ", but that index was already applied");
         }
         Proposer before = proposers.put(index, new Proposer(term, request));
         if (before != null) {

@@ -79,7 +79,7 @@ final class Chaos {
     }
 
     private void scheduleNextFault() {
-        world.schedule().in(random.exponential(meanFaultInterval), "chaos", "strikes", () -> {
+        world.schedule().in(random.exponential(meanFaultInterval), "chaos", "injects a fault", () -> {
             if (!world.isHealed() && !enabled.isEmpty()) {
                 do {
                     inject(random.pick(enabled));
@@ -105,7 +105,7 @@ final class Chaos {
             return;
         }
         Machine machine = victim();
-        world.trace().add("                " + fault + " strikes, at " + machine.id() + " if at one");
+        world.trace().add("                " + fault + " is injected, on " + machine.id() + " if it affects a single node");
         switch (fault) {
             case PARTITION -> {
                 undoAfter(random.between(200, 6_000), partitions.split());
@@ -139,7 +139,7 @@ final class Chaos {
                         running -> running.step(new Input.Abstain(
                                 Duration.ofMillis(random.between(100, 3_000)).toNanos())));
             case HINTS -> hint(machine);
-            default -> throw new IllegalArgumentException(fault + " does not strike");
+            default -> throw new IllegalArgumentException(fault + " cannot be injected at random");
         }
     }
 
@@ -229,7 +229,7 @@ final class Chaos {
                         machine.replica().filter(RaftProcess::isLeader).isPresent())
                 .findFirst()
                 .ifPresent(leader -> {
-                    leader.deliver("hands over", target, running -> running.transfer(target));
+                    leader.deliver("transfers leadership", target, running -> running.transfer(target));
                     if (world.plan().has(Fault.PARTITION) && random.chance(0.5)) {
                         isolateSoon(leader.id());
                     }

@@ -92,7 +92,7 @@ final class Client {
         if (!isRead && !world.isHealed() && world.plan().has(Fault.DUPLICATION) && random.chance(0.05)) {
             sendRequest(target, request);
         }
-        world.schedule().in(ATTEMPT_TIMEOUT, name, "waited", number, () -> onTimeout(operation, number));
+        world.schedule().in(ATTEMPT_TIMEOUT, name, "attempt times out", number, () -> onTimeout(operation, number));
     }
 
     private void sendRequest(Machine target, Request request) {
@@ -103,7 +103,7 @@ final class Client {
                             name,
                             "asks " + target.id(),
                             request,
-                            () -> target.deliver("asked", request, running -> running.request(request)));
+                            () -> target.deliver("receives a request", request, running -> running.request(request)));
         }
     }
 
@@ -125,7 +125,7 @@ final class Client {
                     .in(
                             random.between(100_000, 5 * Schedule.MILLI),
                             name,
-                            "is told",
+                            "receives a response",
                             answer,
                             () -> onResponse(operation, number, from, answer));
         }

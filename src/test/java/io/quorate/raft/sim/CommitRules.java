@@ -52,7 +52,7 @@ final class CommitRules {
         SimulationFailure.check(
                 after.commitIndex() >= before.commitIndex()
                         && after.commitIndex() <= after.log().lastIndex(),
-                "commit index in order",
+                "the commit index grows and stays within the log",
                 () -> machine.id() + " commits up to " + after.commitIndex() + " after " + before.commitIndex()
                         + " with " + after.log());
         if (after.commitIndex() > before.commitIndex()) {
@@ -74,7 +74,7 @@ final class CommitRules {
         boolean has = log.baseIndex() > entry.index() || log.matches(entry.index(), entry.term());
         SimulationFailure.check(
                 has,
-                "leaders have all that is committed",
+                "a leader has every committed entry",
                 () -> machine.id() + " leads in term " + term + " with a " + log + " without committed " + entry);
     }
 
@@ -87,7 +87,7 @@ final class CommitRules {
                 Entry known = entry(index);
                 SimulationFailure.check(
                         known.equals(entry),
-                        "one entry per committed place",
+                        "one entry per committed index",
                         () -> machine.id() + " commits " + entry + "; committed before: " + known);
             } else {
                 committed.add(new Committed(entry, state.term()));
@@ -103,19 +103,19 @@ final class CommitRules {
     private void checkFirstCommit(Machine machine, RaftState state, boolean wasLeader) {
         SimulationFailure.check(
                 wasLeader,
-                "leaders decide what is committed",
-                () -> machine.id() + " is no leader and the first to commit " + state.commitIndex());
+                "only a leader commits first",
+                () -> machine.id() + " is not a leader, but is the first to commit " + state.commitIndex());
         Entry entry = entry(state.commitIndex());
         Configuration configuration = state.configuration().orElseThrow();
         SimulationFailure.check(
                 configuration.isMajority(member -> holds(member, entry)),
-                "committed is durable",
+                "a committed entry is durable on a majority",
                 () -> machine.id() + " commits " + entry + ", which is not on the disks of a majority of "
                         + configuration);
         SimulationFailure.check(
                 entry.term() == state.term(),
-                "own entries commit",
-                () -> machine.id() + " commits " + entry + " by counting, in term " + state.term());
+                "a leader commits only entries of its own term",
+                () -> machine.id() + " commits " + entry + " by counting replicas, in term " + state.term());
         for (Map.Entry<Long, Log> later :
                 leadersLogs.tailMap(state.term(), false).entrySet()) {
             checkContains(machine, later.getValue(), entry, later.getKey());

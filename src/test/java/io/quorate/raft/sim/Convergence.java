@@ -60,7 +60,7 @@ final class Convergence {
         return " " + state.role() + " term " + state.term() + " leader " + state.leader() + " commit "
                 + state.commitIndex() + " applied " + raftProcess.application().index() + " " + state.log()
                 + " snapshot "
-                + state.snapshot() + " group of " + state.configurationIndex() + ": "
+                + state.snapshot() + " configuration at index " + state.configurationIndex() + ": "
                 + state.configuration().stream()
                         .flatMap(configuration -> configuration.members().stream())
                         .map(member -> member.id()

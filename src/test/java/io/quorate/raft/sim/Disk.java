@@ -90,7 +90,7 @@ final class Disk {
             try {
                 after = after.with(write);
             } catch (RuntimeException e) {
-                throw new SimulationFailure("journal in order", "a write that does not fit: " + e.getMessage(), e);
+                throw new SimulationFailure("journal writes are in order", "cannot apply a write to the durable state: " + e.getMessage(), e);
             }
         }
         return after;

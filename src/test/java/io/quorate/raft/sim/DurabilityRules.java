@@ -21,24 +21,24 @@ final class DurabilityRules {
         DurableState durable = machine.disk().durable();
         SimulationFailure.check(
                 state.term() == durable.term() && state.votedFor().equals(durable.votedFor()),
-                "a restart forgets nothing",
+                "a restart restores the durable state",
                 () -> machine.id() + " starts with term " + state.term() + " and vote " + state.votedFor()
                         + ", its disk has term " + durable.term() + " and vote " + durable.votedFor());
         SimulationFailure.check(
                 state.log().lastIndex() == durable.log().lastIndex()
                         && state.log().lastTerm() == durable.log().lastTerm(),
-                "a restart forgets nothing",
-                () -> machine.id() + " starts with another log than its disk has");
+                "a restart restores the durable state",
+                () -> machine.id() + " starts with a log that differs from the log on its disk");
     }
 
     void onSync(Machine machine, DurableState before, DurableState after) {
         SimulationFailure.check(
                 after.term() >= before.term(),
-                "terms never fall",
+                "the term never decreases",
                 () -> machine.id() + " had term " + before.term() + " on disk, now " + after.term());
         SimulationFailure.check(
                 after.snapshotIndex() >= before.snapshotIndex(),
-                "snapshots never go back",
+                "the snapshot index never decreases",
                 () -> machine.id() + " had a snapshot of " + before.snapshotIndex() + ", now " + after.snapshotIndex());
     }
 
@@ -71,7 +71,7 @@ final class DurabilityRules {
     private static void require(boolean holds, Machine machine, Message message, DurableState durable) {
         SimulationFailure.check(
                 holds,
-                "nothing is promised before it is durable",
+                "votes and acknowledgements are durable before they are sent",
                 () -> machine.id() + " sends " + message + " with term " + durable.term() + ", vote "
                         + durable.votedFor() + " and " + durable.log() + " on its disk");
     }

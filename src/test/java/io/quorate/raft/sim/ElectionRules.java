@@ -25,7 +25,7 @@ final class ElectionRules {
     void onStep(Machine machine, RaftState before, RaftState after) {
         SimulationFailure.check(
                 after.term() >= before.term(),
-                "terms never fall",
+                "the term never decreases",
                 () -> machine.id() + " goes from term " + before.term() + " to " + after.term());
         if (after.role() == Role.LEADER) {
             recordLeader(machine, after.term());
@@ -40,7 +40,7 @@ final class ElectionRules {
         SimulationFailure.check(
                 other == null || other.equals(machine.id()),
                 "one leader per term",
-                () -> machine.id() + " leads in term " + term + ", in which " + other + " did");
+                () -> machine.id() + " leads in term " + term + ", in which " + other + " was already the leader");
     }
 
     /** Only votes from the configuration's voters count, and only with the incarnations that it names. */
@@ -51,7 +51,7 @@ final class ElectionRules {
                         .map(incarnation -> votes.get(new Voter(member.id(), incarnation, leader.term())))
                         .filter(machine.id()::equals)
                         .isPresent()),
-                "a majority elects",
+                "a leader has the votes of a majority",
                 () -> machine.id() + " leads in term " + leader.term() + " without the votes of a majority of "
                         + configuration);
     }
@@ -71,6 +71,6 @@ final class ElectionRules {
         SimulationFailure.check(
                 other == null || other.equals(candidate),
                 "one vote per term",
-                () -> machine.id() + " votes for " + candidate + " in term " + term + " after it did for " + other);
+                () -> machine.id() + " votes for " + candidate + " in term " + term + " after voting for " + other);
     }
 }

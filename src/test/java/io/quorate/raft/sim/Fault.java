@@ -2,26 +2,26 @@ package io.quorate.raft.sim;
 
 /** The kinds of fault. Each seed enables a random subset. */
 enum Fault {
-    LOSS("messages vanish"),
+    LOSS("messages are lost"),
     DUPLICATION("messages arrive twice"),
     REORDERING("delays differ widely, messages overtake each other"),
     SLOW_LINK("some links take 200 ms for a while"),
-    PARTITION("groups of nodes are cut off from each other: halves, a ring, a bridge, one alone"),
+    PARTITION("the network is partitioned: into halves, a ring, a bridge, or one isolated node"),
     ONE_WAY("a link is cut in one direction"),
-    LATE_BULK("connections hold what was sent during a cut and deliver it long after the heal, in order"),
-    CRASH("nodes die, lose what was not synced, and come back"),
-    CRASH_ALL("all nodes die at once"),
+    LATE_BULK("messages sent during a partition are buffered and delivered in order long after it ends"),
+    CRASH("nodes crash, lose unsynced writes, and restart"),
+    CRASH_ALL("all nodes crash at once"),
     SLOW_DISK("syncs take up to seconds"),
-    FAILING_DISK("a sync fails: the node stops, what it wrote may be there or not"),
-    PAUSE("processes stand still for 0.1 to 10 s, then get all that piled up"),
+    FAILING_DISK("a sync fails: the node stops, and its last writes may be lost"),
+    PAUSE("processes pause for 0.1 to 10 s, then receive all queued events"),
     CLOCK_RATE("monotonic clocks run up to 1 % fast or slow"),
     WALL_CLOCK("wall clocks are hours off and jump"),
     SLOW_APPLIER("entries are applied late"),
     MEMBERSHIP("learners, promotions, removals, priorities"),
     WIPE("a node comes back with an empty disk under a new incarnation"),
-    TRANSFER("leadership is handed over"),
-    ABSTAIN("nodes yield for a while"),
-    HINTS("the transport reports nodes as unreachable, rightly or not"),
+    TRANSFER("leadership is transferred"),
+    ABSTAIN("nodes decline leadership for a while"),
+    HINTS("the transport reports nodes as unreachable, even if they are reachable"),
     ROLLBACK("a node comes back with an older copy of its disk; nodes exchange log reports");
 
     private final String meaning;

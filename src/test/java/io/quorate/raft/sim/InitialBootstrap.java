@@ -40,7 +40,7 @@ final class InitialBootstrap {
                     .in(
                             random.between(0, Schedule.SECOND),
                             founder.id().text(),
-                            "founds",
+                            "bootstraps",
                             configuration,
                             () -> founder.allowBootstrap(configuration));
         }

@@ -54,9 +54,9 @@ final class LeaseRules {
             long silence = machine.clock().nanos() - lastLeaderContact.getOrDefault(machine.id(), 0L);
             SimulationFailure.check(
                     silence >= Plan.ELECTION_TIMEOUT.toNanos(),
-                    "voters are loyal",
+                    "no vote soon after leader contact or a restart",
                     () -> machine.id() + " answers " + vote + " to " + outbound.to() + " " + silence / Schedule.MILLI
-                            + " ms after it heard a leader or started");
+                            + " ms after its last leader contact or its start");
         }
     }
 
@@ -69,7 +69,7 @@ final class LeaseRules {
                 SimulationFailure.check(
                         other == null,
                         "one lease at a time",
-                        () -> machine.id() + " and " + other + " both say that they lead");
+                        () -> machine.id() + " and " + other + " both hold a lease");
                 holder = machine.id();
             }
         }

@@ -40,7 +40,7 @@ final class LogRules {
         }
         SimulationFailure.check(
                 splice.from() > before.commitIndex(),
-                "committed entries stay",
+                "committed entries are never replaced",
                 () -> machine.id() + " replaces entries from " + splice.from() + ", committed up to "
                         + before.commitIndex());
         long previousTerm = after.log().termAt(splice.from() - 1).orElse(-1);
@@ -49,8 +49,8 @@ final class LogRules {
             checkLogMatching(machine, entry, previousTerm);
             SimulationFailure.check(
                     entry.stampMillis() >= stamp,
-                    "log time never falls",
-                    () -> machine.id() + " writes " + entry + " behind a later one");
+                    "entry timestamps never decrease",
+                    () -> machine.id() + " writes " + entry + " after an entry with a later timestamp");
             previousTerm = entry.term();
             stamp = entry.stampMillis();
         }
@@ -63,8 +63,8 @@ final class LogRules {
         OptionalLong replaced = before.log().termAt(first.index());
         SimulationFailure.check(
                 replaced.isEmpty() || replaced.getAsLong() != first.term(),
-                "matching entries stay",
-                () -> machine.id() + " cuts its log at " + first.index() + ", where it has that very entry");
+                "matching entries are never truncated",
+                () -> machine.id() + " truncates its log at " + first.index() + ", although its entry there matches");
     }
 
     private void checkLogMatching(Machine machine, Entry entry, long previousTerm) {

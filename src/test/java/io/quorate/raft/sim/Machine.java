@@ -103,7 +103,7 @@ final class Machine {
     /** Lets the node bootstrap the cluster whenever its log is empty. */
     void allowBootstrap(Configuration configuration) {
         bootstrapConfiguration = Optional.of(configuration);
-        deliver("may found", running -> running.bootstrap(configuration));
+        deliver("may bootstrap", running -> running.bootstrap(configuration));
     }
 
     void start() {
@@ -157,7 +157,7 @@ final class Machine {
         SimulationFailure.check(
                 formerDisks.stream().anyMatch(former -> former.incarnation().equals(incarnation)),
                 "only a rolled-back node is readmitted",
-                () -> id + " has lost nothing and is told to take a new incarnation");
+                () -> id + " is told to take a new incarnation, but was not rolled back");
         formerDisks.add(new FormerDisk(incarnation, disk.durable()));
         incarnation = newIncarnation();
         renewals++;
@@ -181,7 +181,7 @@ final class Machine {
         List<Waiting> queued = backlog;
         backlog = new ArrayList<>();
         for (Waiting waiting : queued) {
-            world.trace().add("                at once: " + id + " " + waiting.what());
+            world.trace().add("                after the pause: " + id + " " + waiting.what());
             deliver(waiting.what(), waiting.detail(), waiting.action());
             world.rules().afterEvent();
         }

@@ -29,7 +29,7 @@ final class MembershipRules {
                 SimulationFailure.check(
                         after.configurationIndex() >= entry.index(),
                         "a configuration is in force once it is in the log",
-                        () -> machine.id() + " has " + entry + " in its log and goes by the one of "
+                        () -> machine.id() + " has " + entry + " in its log, but uses the configuration at index "
                                 + after.configurationIndex());
                 if (entry.term() == after.term() && after.role() == Role.LEADER && entry.index() > 1) {
                     checkNewChange(machine, before, membership.configuration());
@@ -40,8 +40,8 @@ final class MembershipRules {
             SimulationFailure.check(
                     after.log().entry(after.configurationIndex()).content() instanceof Entry.Membership membership
                             && membership.configuration().equals(activeConfiguration(after)),
-                    "a configuration that was cut off is no longer in force",
-                    () -> machine.id() + " goes by a configuration of " + after.configurationIndex()
+                    "a truncated configuration is no longer in force",
+                    () -> machine.id() + " uses a configuration at index " + after.configurationIndex()
                             + " that is not in its log");
         }
     }
@@ -50,13 +50,13 @@ final class MembershipRules {
         SimulationFailure.check(
                 before.configurationIndex() <= before.commitIndex(),
                 "one change at a time",
-                () -> machine.id() + " changes the group while the change of " + before.configurationIndex()
+                () -> machine.id() + " changes the membership while the change at index " + before.configurationIndex()
                         + " is not committed");
         SimulationFailure.check(
                 before.log().termAt(before.commitIndex()).orElse(0) == before.term(),
-                "no change before an own entry is committed",
-                () -> machine.id() + " changes the group in term " + before.term()
-                        + " before it has committed an entry of it");
+                "no change before an entry of the leader's term is committed",
+                () -> machine.id() + " changes the membership in term " + before.term()
+                        + " before it has committed an entry of that term");
         Set<NodeId> changed = new HashSet<>(voters(activeConfiguration(before)));
         Set<NodeId> kept = new HashSet<>(voters(next));
         Set<NodeId> old = voters(activeConfiguration(before));

@@ -38,7 +38,7 @@ final class Operator {
     }
 
     void actLater() {
-        world.schedule().in(random.exponential(700 * Schedule.MILLI), "operator", "looks", () -> {
+        world.schedule().in(random.exponential(700 * Schedule.MILLI), "operator", "checks the membership", () -> {
             act();
             actLater();
         });

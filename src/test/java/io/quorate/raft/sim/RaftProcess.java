@@ -89,7 +89,7 @@ final class RaftProcess {
     private void sendLogReports() {
         world.machines().stream().filter(other -> other != machine).forEach(other -> report(other, true));
         boolean settled = state.leader().isPresent() && !state.isRejoining();
-        machine.deliverLater((settled ? 5_000 : 250) * Schedule.MILLI, "greets", RaftProcess::sendLogReports);
+        machine.deliverLater((settled ? 5_000 : 250) * Schedule.MILLI, "sends log reports", RaftProcess::sendLogReports);
     }
 
     /** A connection ends when the receiving process exits, so a report never reaches a later process. */
@@ -101,7 +101,7 @@ final class RaftProcess {
                         machine.id(),
                         to.id(),
                         report,
-                        () -> to.deliver("is greeted", report, running -> {
+                        () -> to.deliver("receives a log report", report, running -> {
                             if (addressee.equals(Optional.of(running))) {
                                 running.onReport(machine, report, wantsAnswer);
                             }
@@ -235,7 +235,7 @@ final class RaftProcess {
     private void proposed(Output.Proposed proposed) {
         Request request = proposing.remove(proposed.number());
         if (request == null) {
-            throw new SimulationFailure("answers fit questions", "an answer to an unknown proposal: " + proposed);
+            throw new SimulationFailure("responses match their requests", "an answer to an unknown proposal: " + proposed);
         }
         if (proposed instanceof Output.Proposed.Appended appended) {
             application.await(appended.index(), appended.term(), request);
@@ -247,7 +247,7 @@ final class RaftProcess {
     private void readAnswered(Output.ReadAnswer answer) {
         Request request = reading.remove(answer.context());
         if (request == null) {
-            throw new SimulationFailure("answers fit questions", "an answer to an unknown read: " + answer);
+            throw new SimulationFailure("responses match their requests", "an answer to an unknown read: " + answer);
         }
         if (answer instanceof Output.ReadAnswer.Granted granted) {
             application.awaitRead(granted.index(), request);

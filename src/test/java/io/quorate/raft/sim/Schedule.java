@@ -9,7 +9,7 @@ final class Schedule {
      * A scheduled event.
      *
      * @param at nanoseconds of true time since the simulation began
-     * @param where the machine, link or client
+     * @param component the machine, link or client
      * @param detail printed if the run fails; must be immutable
      */
     record Event(long at, long number, String where, String what, Object detail, Runnable action)

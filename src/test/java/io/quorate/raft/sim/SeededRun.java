@@ -25,7 +25,7 @@ record SeededRun(long seed, Optional<Simulation.Outcome> outcome, Optional<Failu
         } catch (SimulationFailure e) {
             return failed(plan, simulation, e.invariant(), e);
         } catch (RuntimeException | AssertionError e) {
-            return failed(plan, simulation, "no accident", e);
+            return failed(plan, simulation, "no unexpected exception", e);
         }
     }
 
@@ -59,7 +59,7 @@ record SeededRun(long seed, Optional<Simulation.Outcome> outcome, Optional<Failu
                 text.append("  at ").append(frame).append('\n');
             }
         }
-        text.append("again: -Dsimulation.firstSeed=")
+        text.append("to reproduce: -Dsimulation.firstSeed=")
                 .append(plan.seed())
                 .append(" -Dsimulation.seeds=1 -Dsimulation.events=")
                 .append(plan.chaosEvents());

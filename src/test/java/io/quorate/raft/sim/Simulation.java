@@ -65,7 +65,7 @@ final class Simulation {
     private void awaitRecovery() {
         long healedAt = world.schedule().now();
         while (!hasLeader()) {
-            checkDeadline(healedAt, ELECTION_DEADLINE, "a leader");
+            checkDeadline(healedAt, ELECTION_DEADLINE, "leader");
             step();
         }
         long ledAt = world.schedule().now();
@@ -74,7 +74,7 @@ final class Simulation {
         }
         clients.close();
         while (!clients.areIdle() || world.areFaultsSuspended() || !new Convergence(world).isReached()) {
-            checkDeadline(healedAt, CONVERGENCE_DEADLINE, "all operations answered and all nodes equal");
+            checkDeadline(healedAt, CONVERGENCE_DEADLINE, "convergence (all operations answered, all nodes equal)");
             step();
         }
     }
@@ -82,8 +82,8 @@ final class Simulation {
     private void checkDeadline(long since, long limit, String what) {
         SimulationFailure.check(
                 world.schedule().now() - since < limit,
-                "recovers once everything works",
-                () -> "no " + what + " " + limit / Schedule.SECOND + " s after the heal; " + new Convergence(world)
+                "the cluster recovers after the faults end",
+                () -> "no " + what + " " + limit / Schedule.SECOND + " s after the faults ended; " + new Convergence(world)
                         + "; " + clients);
     }
 

@@ -93,7 +93,7 @@ final class SimulationSeries {
     @Override
     public String toString() {
         return runs + " seeds from " + firstSeed + ": " + events + " events, " + terms + " terms, " + committed
-                + " entries committed, " + answered + " operations answered, " + changes + " changes of the group, "
+                + " entries committed, " + answered + " operations answered, " + changes + " membership changes, "
                 + rollbacks + " rollbacks, " + renewals + " new incarnations, " + failed.size() + " failures";
     }
 }

@@ -53,7 +53,7 @@ final class StateRules {
         SimulationFailure.check(
                 before == null || !firstEffect,
                 "a request takes effect once",
-                () -> machine.id() + " carries out " + request.get().text() + " again at " + entry.index());
+                () -> machine.id() + " executes " + request.get().text() + " again at " + entry.index());
         SimulationFailure.check(
                 before == null || before.equals(answer),
                 "the same request has the same answer",
@@ -63,19 +63,19 @@ final class StateRules {
     private void checkSameState(Machine machine, long index, RegisterStore store) {
         SimulationFailure.check(
                 hashes.get((int) index - 1) == store.hash(),
-                "equal states at equal places",
-                () -> machine.id() + " has another state than others at " + index);
+                "equal states at equal indexes",
+                () -> machine.id() + " differs from the other nodes at index " + index);
     }
 
     void onRestore(Machine machine, SnapshotMeta meta, RegisterStore store) {
         SimulationFailure.check(
                 meta.index() <= hashes.size(),
                 "only what is committed is applied",
-                () -> machine.id() + " restores " + meta + ", which nobody applied");
+                () -> machine.id() + " restores " + meta + ", which no node has applied");
         checkSameState(machine, meta.index(), store);
         SimulationFailure.check(
                 commits.entry(meta.index()).term() == meta.term(),
-                "snapshots name what they contain",
+                "a snapshot's term matches the committed entry",
                 () -> machine.id() + " restores " + meta + "; committed: " + commits.entry(meta.index()));
     }
 
@@ -83,7 +83,7 @@ final class StateRules {
     void acknowledged(String request, String answer) {
         SimulationFailure.check(
                 answer.equals(effects.get(request)),
-                "what was answered was done",
-                () -> request + " was answered " + answer + "; carried out: " + effects.get(request));
+                "an acknowledged request was applied",
+                () -> request + " was answered " + answer + "; result in the state machine: " + effects.get(request));
     }
 }

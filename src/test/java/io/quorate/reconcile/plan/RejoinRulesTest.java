@@ -17,7 +17,7 @@ class RejoinRulesTest {
     private final FakeLog log = new FakeLog();
     private final PastRecoveries past = new PastRecoveries(log);
 
-    /** As "server below primary". */
+    /** The servers that are expected to rejoin, each in the form {@code db1 below db2}. */
     private List<String> open() {
         return openAfter(Duration.ZERO);
     }

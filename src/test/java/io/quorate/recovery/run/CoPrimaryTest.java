@@ -84,7 +84,7 @@ class CoPrimaryTest {
         assertThat(incident.servers.server("db3").isWritable()).isFalse();
     }
 
-    /** The earlier failover left it as the only primary, so no co-primary can take over. */
+    /** The earlier failover left db1 as the only primary, so no co-primary can take over. */
     @Test
     void aCoPrimaryThatAlreadyReplacedItsPeerIsReplacedByAReplica() {
         String drawing = """
@@ -113,7 +113,7 @@ class CoPrimaryTest {
                 .toCompletableFuture()
                 .join();
         assertThat(result(other.recover(other.forced(Optional.empty()))).successor())
-                .as("the dead one had taken over again")
+                .as("no successor, because the last failover promoted db2, which is dead")
                 .isEmpty();
     }
 

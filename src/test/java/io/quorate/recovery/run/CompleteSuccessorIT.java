@@ -32,7 +32,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.EnumSource;
 
-/** A preferred replica that lacks rows, or cannot apply them, gives way to a complete one. */
+/** If the preferred replica lacks rows or cannot apply them, a replica with all rows is promoted instead. */
 class CompleteSuccessorIT {
 
     private final RealRecovery recovery = new RealRecovery();

@@ -21,7 +21,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** What a failover undoes, and what it leaves to the next attempt, when it cannot go on. */
+/** A failover that cannot continue either undoes its changes or stays open for the next attempt. */
 class FailoverUndoTest {
 
     private static final ExecutorService THREADS = Executors.newCachedThreadPool();
@@ -50,7 +50,7 @@ class FailoverUndoTest {
         assertThat(incident.record().isRunning()).isTrue();
     }
 
-    /** The next leader would accept this node's result. */
+    /** This node must record no result, because the next leader would accept it and skip the undo. */
     @Test
     void theNextLeaderFinishesAnUndoThatLostTheLease() {
         incident.hook(HookPoint.FENCING, "exit 1", Duration.ofSeconds(10));

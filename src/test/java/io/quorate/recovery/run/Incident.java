@@ -37,7 +37,7 @@ import java.util.concurrent.ExecutorService;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 
-/** A dead primary, as drawn, and everything a recovery of it works with. */
+/** Runs a recovery on fake servers built from a topology in text form. By default, the first server has failed. */
 public final class Incident {
 
     public static final String UID = "uid-1";
@@ -48,7 +48,7 @@ public final class Incident {
     public final FakeLog log = new FakeLog("n1", 7);
     public final Map<HookPoint, HookContext> told = Collections.synchronizedMap(new EnumMap<>(HookPoint.class));
     public final List<HookPoint> points = Collections.synchronizedList(new ArrayList<>());
-    /** What happens while hooks of a point run. */
+    /** An action to run at each hook point, just before the hooks. */
     public final Map<HookPoint, Runnable> meanwhile = new EnumMap<>(HookPoint.class);
 
     public RecoveryPolicy policy =
@@ -72,13 +72,13 @@ public final class Incident {
         this.servers = FakeServers.of(topology);
     }
 
-    /** The commands of one hook list. */
+    /** Replaces all hooks with this one command. */
     public Incident hook(HookPoint point, String command, Duration timeout) {
         hooks = HookSettings.of(Map.of(point, List.of(command)), "bash", timeout, Set.of());
         return this;
     }
 
-    /** Not the death of the first server, but this. */
+    /** Replaces the default failure, which is {@code DeadMaster} of the first server. */
     Incident of(RecoveryKind what, String code, String server) {
         kind = what;
         analysis = code;
@@ -168,12 +168,12 @@ public final class Incident {
                 failure -> refutation);
     }
 
-    /** Hooks that stand in one set only: whoever does not ask for that has none. */
+    /** Hooks that belong to one named hook set. Running them without selecting that set fails the test. */
     private record InSets(RecoveryServices.Hooks ofSet) implements RecoveryServices.Hooks {
 
         @Override
         public HookResult run(HookPoint point, HookValues values, Consumer<HookEvent> listener) {
-            throw new AssertionError(point + " was not looked for in the set that the policy names");
+            throw new AssertionError(point + " did not use the hook set that the policy names");
         }
 
         @Override
@@ -182,7 +182,7 @@ public final class Incident {
         }
     }
 
-    /** The result of a recovery that came to its end. */
+    /** The result of a completed recovery. Fails the test for any other outcome. */
     public static RecoveryRecord.Result result(RecoveryOutcome ended) {
         if (ended instanceof RecoveryOutcome.Completed completed) {
             return completed.result();

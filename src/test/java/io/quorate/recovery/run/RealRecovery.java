@@ -124,7 +124,7 @@ final class RealRecovery implements AutoCloseable {
         blocking.shutdownNow();
     }
 
-    /** All servers have the same host name, so keys stay as they are written. */
+    /** All servers have the same host name, so instance keys keep the address that was used to connect. */
     private static MySqlSettings settings() {
         MySqlSettings.Names names = MySqlSettings.Names.DEFAULT;
         return MySqlSettings.withAccount("quorate", Secret.of("quorate"))

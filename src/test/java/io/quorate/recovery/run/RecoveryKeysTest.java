@@ -63,7 +63,7 @@ class RecoveryKeysTest {
         assertThat(incident.servers.server("db2").calls())
                 .containsSubsequence("start SQL", "awaitApplied", "reset", "setReadOnly false");
         assertThat(incident.steps())
-                .as("said when it begins, too")
+                .as("the timeline records the wait at its start and at its end")
                 .filteredOn(step -> step.contains("db2:3306: wait until its relay logs are applied (at most 86400 s)"))
                 .hasSize(2)
                 .first()
@@ -80,7 +80,7 @@ class RecoveryKeysTest {
         assertThat(incident.servers.server("db2").isWritable()).isFalse();
     }
 
-    /** The best replica applies, but not in time: it is not lost, and no replica with fewer transactions is promoted. */
+    /** The best replica applies too slowly. It is not lost, and no replica with fewer transactions is promoted. */
     @Test
     void failMasterPromotionIfSqlThreadNotUpToDateDoesNotLoseASlowReplica() {
         Incident incident = incident("""

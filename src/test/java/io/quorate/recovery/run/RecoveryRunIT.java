@@ -63,7 +63,7 @@ class RecoveryRunIT {
         blocking.shutdownNow();
     }
 
-    /** One version more than in the tests of whole nodes, because the steps on servers depend most on the version. */
+    /** Adds MySQL 8.4 to the versions of the whole-node tests, because the recovery's statements differ by version. */
     static List<ServerDistribution> versions() {
         return Stream.concat(Stream.of(ServerDistribution.MYSQL_8_4), TestServers.failoverVersions().stream())
                 .toList();
@@ -314,7 +314,7 @@ class RecoveryRunIT {
         }
     }
 
-    /** Keys stay as they are written: on one machine all servers have the same host name. */
+    /** Instance keys keep the address that was used to connect, because all servers have the same host name. */
     private static MySqlSettings settings() {
         MySqlSettings.Names names = MySqlSettings.Names.DEFAULT;
         return MySqlSettings.withAccount("quorate", Secret.of("quorate"))

@@ -12,7 +12,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
-/** The votes turn while a recovery runs; the leader itself still cannot reach the primary. */
+/** Other nodes refute the failure during a recovery; the leader itself still cannot reach the primary. */
 class RefutedFailureTest {
 
     private static final ExecutorService BLOCKING = Executors.newCachedThreadPool();

@@ -191,7 +191,7 @@ class RelocationTest {
         }
     }
 
-    /** A failover has priority and cancels the relocation; it needs running replicas to compare their positions. */
+    /** A failover cancels the relocation, and needs running replicas to compare their positions. */
     @Test
     void aCancelledRelocationLeavesNoReplicaStopped() {
         for (String call : new String[] {"stop", "changeSource"}) {

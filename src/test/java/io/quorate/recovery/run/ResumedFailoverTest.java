@@ -118,7 +118,7 @@ class ResumedFailoverTest {
         assertThat(incident.log.steps("uid-2")).contains(FenceAttempts.candidateStep(Topologies.key("db2")));
     }
 
-    /** Clients may already use it, and a newly promoted primary is not replaced automatically. */
+    /** Clients may already use the candidate, and a newly promoted primary is not replaced automatically. */
     @Test
     void noOtherReplicaIsPromotedIfTheDeadCandidateWasAlreadyThePrimary() {
         killLeaderBefore("db4", "start");
@@ -132,7 +132,7 @@ class ResumedFailoverTest {
         RecoveryRecord record =
                 incident.log.state().recoveries().recovery("uid-2").orElseThrow();
         assertThat(record.isActiveAt(record.ended().orElseThrow().plus(Duration.ofMinutes(50))))
-                .as("it keeps the next one from promoting somebody else")
+                .as("the recovery blocks another failover")
                 .isTrue();
     }
 

@@ -20,7 +20,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /**
- * Failovers of random topologies in which some replicas cannot pass on what they received. The simulation does not model most
+ * Failovers of random topologies in which some replicas cannot serve as a donor. The simulation does not model most
  * of these defects. The new primary must have what each reachable replica received, unless the result reports the loss.
  */
 class UnfitReplicasTest {

@@ -58,7 +58,7 @@ class BackupTest {
                 refused++;
             }
         }
-        assertThat(refused).as("all but gzip's unused bits").isGreaterThan(intact.length * 7);
+        assertThat(refused).as("every bit flip is refused, except in bits that gzip does not check").isGreaterThan(intact.length * 7);
     }
 
     @Test

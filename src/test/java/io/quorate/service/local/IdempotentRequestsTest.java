@@ -56,7 +56,7 @@ class IdempotentRequestsTest {
                 new ThreadTasks(THREADS, InstantSource.fixed(NOW)));
     }
 
-    /** The work answers with a recovery's UID, or with "refused: " and a reason. */
+    /** The work completes with a recovery's UID, or with "refused: " and a reason. */
     private CompletionStage<String> ask(IdempotentRequests node, Request request, CompletionStage<String> work) {
         return node.runOnce(request, () -> {
                     begun.incrementAndGet();

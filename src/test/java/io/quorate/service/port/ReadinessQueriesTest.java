@@ -139,7 +139,7 @@ class ReadinessQueriesTest {
         assertThat(dead.path("instance").asText()).isEqualTo("db7:3306");
         assertThat(dead.path("code").asText()).isEqualTo("dead_primary");
         assertThat(dead.path("obstacle").asText()).isEqualTo("cluster_filter");
-        assertThat(why.path("primary").isNull()).as("it is among the failures").isTrue();
+        assertThat(why.path("primary").isNull()).as("a failed primary is listed under failures instead").isTrue();
         assertThat(why.path("lastRecovery").isNull()).isTrue();
     }
 

@@ -34,7 +34,7 @@ class LostCandidateTest {
                 statement.kind() == kind && statement.server().name().equals(host);
     }
 
-    /** Afterwards only the server below has the last three transactions. */
+    /** Afterwards only its replica, {@code below}, has the last three transactions. */
     private static void restartBestWithoutItsTail(Simulation sim) {
         sim.faults().kill("best");
         sim.faults().restart("best", false, 3);

@@ -53,7 +53,7 @@ final class SimCluster {
 
     void await(String what, BooleanSupplier condition) {
         assertThat(sim.waitUntil(condition, WAIT_LIMIT))
-                .as("whether the wait for %s ended", what)
+                .as("timed out waiting for %s", what)
                 .isTrue();
     }
 
@@ -110,7 +110,7 @@ final class SimCluster {
         sim.sleep(Duration.ofMillis(500));
     }
 
-    /** Only the other replicas receive the last rows. These replicas resume when the primary is dead. */
+    /** Writes rows that the given replicas do not receive, kills the primary, and restarts those replicas' threads. */
     void killPrimaryAheadOf(String... behind) {
         writeRowsWithout(behind);
         sim.faults().kill("primary");

@@ -4,7 +4,7 @@ import io.quorate.mutation.Patch;
 import io.quorate.sim.Invariant;
 import java.util.List;
 
-/** The deliberate bugs. Each is one mistake, except where it has two patches: there, either guard alone is enough. */
+/** The deliberate bugs. A bug has two patches if two guards each prevent it, so that both must be removed. */
 final class Mutants {
 
     private static final String FAILOVER = "recovery/run/failover/PrimaryFailover";

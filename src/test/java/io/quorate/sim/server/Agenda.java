@@ -9,7 +9,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.BooleanSupplier;
 
 /**
- * The model's future events, and the calls that wait for them. Events run lazily, when somebody next reads or changes the
+ * The model's future events, and the calls that wait for them. Events run lazily, when a caller next reads or changes the
  * model. A timer is needed only while a call waits.
  */
 final class Agenda {

@@ -85,7 +85,7 @@ final class Commits {
         watchOldest();
     }
 
-    /** Only the oldest commit has a timer, so that a busy server does not fill the agenda. */
+    /** Only the oldest commit has a timer, so that a busy server does not fill the event queue. */
     private void watchOldest() {
         Waiting oldest = waiting.peek();
         if (oldest == null) {

@@ -181,7 +181,7 @@ final class Connection {
         execution.throwIfFailed();
     }
 
-    /** Waits on the server until the condition holds or the time is over, as a polling loop would. */
+    /** Waits on the server until the condition holds or the timeout expires, as a polling loop would. */
     boolean await(Duration limit, Predicate<SimServer> condition) throws ServerException {
         SimServer target = reach();
         long end = now() + limit.toNanos();

@@ -15,7 +15,7 @@ final class Dump {
     private final Gtids excluded;
 
     private int next;
-    /** What the replica has acknowledged. An acknowledgement that met a cut link is sent again when the link is back. */
+    /** The position that the replica acknowledges. An acknowledgement lost in a partition is sent again later. */
     private int unconfirmed;
 
     private int acknowledged;
@@ -50,7 +50,7 @@ final class Dump {
         return !isClosedBySource && source.isUp() && isLinked();
     }
 
-    /** Whether the replica's host has been told that the connection is gone. A host that lost power never tells, because the replica only reads. */
+    /** Whether the replica's host has received a TCP reset. A source that lost power never sends one, because the replica only reads. */
     boolean isReset() {
         return isClosedBySource && !hasLostPower && isLinked() && source.hasPower();
     }

@@ -3,7 +3,7 @@ package io.quorate.sim.server;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
-/** How a source finds the place in its binary log from which a replica continues. */
+/** Finds the entry in the source's binary log from which a replica continues. */
 final class DumpRequest {
 
     /** The source's error 1236. */

@@ -1,6 +1,6 @@
 package io.quorate.sim.server;
 
-/** What happens to a statement that has reached its server. */
+/** Whether a statement that has reached its server takes effect, and what its caller sees. */
 public enum Fate {
     EXECUTE,
     /** The statement takes effect, and the caller times out. */

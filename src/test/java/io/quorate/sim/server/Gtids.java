@@ -12,7 +12,7 @@ import java.util.StringJoiner;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
-/** A mutable set of GTIDs. Adding is cheap; the {@link GtidSet} is built only when somebody asks for it. */
+/** A mutable set of GTIDs. Adding is cheap; the {@link GtidSet} is built on demand. */
 final class Gtids {
 
     private final Flavor flavor;

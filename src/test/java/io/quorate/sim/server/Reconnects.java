@@ -19,7 +19,7 @@ final class Reconnects {
 
     record Lowered(long from, long to) {
 
-        /** Keeps a value that somebody else has set in the meantime. */
+        /** Restores the original value, unless another client has changed the variable since. */
         void undoOn(SimServer server) {
             if (server.netTimeout == to) {
                 server.netTimeout = from;

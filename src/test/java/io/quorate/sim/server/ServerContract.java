@@ -200,7 +200,7 @@ abstract class ServerContract {
         softly.assertThat(primary.awaitExecuted(executed(primary), SHORT)).isEqualTo(!isMariaDb());
     }
 
-    // What keeps and what deletes a relay log.
+    // Statements that keep or delete the relay log.
 
     @Test
     void theRelayLogSurvivesWhileOneThreadRuns() throws ServerException {
@@ -238,7 +238,7 @@ abstract class ServerContract {
         a.changeSource("", byGtid(B));
 
         softly.assertThat(channel(a).readCoordinates().isEmpty()).isTrue();
-        // MariaDB goes on reporting what it has deleted, until a thread starts.
+        // MariaDB still reports the deleted transactions as retrieved, until a thread starts.
         softly.assertThat(channel(a).retrievedGtids())
                 .contains(isMariaDb() ? executed(primary) : OracleGtidSet.empty());
         a.startReplication("", BOTH);

@@ -15,7 +15,7 @@ interface ServerRig extends AutoCloseable {
 
     Flavor flavor();
 
-    /** The time on which the servers run. */
+    /** Provides the servers' clock, which is simulated or real. */
     Tasks tasks();
 
     /** Runs blocking work in the background. */

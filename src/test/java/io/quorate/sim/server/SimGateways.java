@@ -20,7 +20,7 @@ public final class SimGateways implements ServerGateways {
     final String node;
     final Tasks tasks;
     final Set<Connection> inUse = new LinkedHashSet<>();
-    /** Lowered values of {@code replica_net_timeout} that this node failed to restore. Its next probe does that. */
+    /** Lowered values of {@code replica_net_timeout} that this node failed to restore. The next probe restores them. */
     final Map<InstanceKey, Reconnects.Lowered> unrestored = new HashMap<>();
 
     SimGateways(SimNetwork network, String node, Tasks tasks) {

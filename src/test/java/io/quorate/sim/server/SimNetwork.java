@@ -150,7 +150,7 @@ public final class SimNetwork {
         return listener.before(statement);
     }
 
-    /** Reports what the servers do by themselves. Events run lazily, so each line starts with the event's own time. */
+    /** Reports the servers' own events. Events run lazily, so each line starts with the event's own time. */
     public void onEvent(Consumer<String> newTrace) {
         trace = newTrace;
     }

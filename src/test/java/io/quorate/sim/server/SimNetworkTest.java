@@ -227,7 +227,7 @@ class SimNetworkTest {
         assertThat(network.unmodelledCalls()).hasSize(2);
     }
 
-    /** The model advances lazily, so how often a test looks at it must not matter. */
+    /** The model advances lazily, so the result must not depend on how often a test reads the model. */
     @ParameterizedTest
     @EnumSource
     void randomFaultsReplayExactlyAndLoseNothingOnceTheyEnd(Flavor flavor) {

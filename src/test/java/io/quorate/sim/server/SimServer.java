@@ -27,7 +27,7 @@ import java.util.TreeMap;
  */
 public final class SimServer {
 
-    /** What a replica's SQL thread normally takes for one transaction. */
+    /** The time that a replica's SQL thread normally takes for one transaction. */
     public static final Duration APPLY_TIME = Duration.ofNanos(200_000);
 
     static final String REPLICATION_USER = "repl";
@@ -48,7 +48,7 @@ public final class SimServer {
     final Commits commits;
     final Channel channel;
     final ServerView view;
-    /** The connections that want to know when this server closes them. */
+    /** The connections that have a disconnect listener. */
     final Set<Connection> watchers = new LinkedHashSet<>();
 
     private final InstanceKey key;
@@ -56,7 +56,7 @@ public final class SimServer {
     private Status status = Status.RUNNING;
     /** Increased when the process ends. */
     private int incarnation;
-    /** What was due while the server hung. */
+    /** Actions that became due while the server hung. */
     private final List<Runnable> deferred = new ArrayList<>();
     /** Writes that arrived while the server hung. */
     private final List<Write> unread = new ArrayList<>();

@@ -57,7 +57,7 @@ class PeerClocksTest {
         group.nodes.get(1).clockAhead = Duration.ZERO;
         group.nodes.get(2).clockAhead = Duration.ofSeconds(3);
         group.pass(3);
-        assertThat(group.nodes).as("one node against another").allMatch(node -> node.shift.isEmpty());
+        assertThat(group.nodes).as("no clock is shifted while only two nodes are up").allMatch(node -> node.shift.isEmpty());
 
         group.nodes.get(2).isUp = true;
         group.pass(3);

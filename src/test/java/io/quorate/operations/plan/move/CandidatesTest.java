@@ -47,12 +47,12 @@ class CandidatesTest {
 
     @ParameterizedTest(name = "{0}")
     @CsvSource(delimiter = ';', textBlock = """
-            one that logs by statement comes first      ; format=MIXED ; i710:format=STATEMENT                    ; i710 ; i830
-            one that logs by row comes last             ; format=MIXED ; i830:format=ROW                          ; i710 ; i830
-            an older one comes first                    ; version=8.0.31 ; i810:version=5.7.22                    ; i810 ; i830
-            a newer one comes last                      ; version=5.7.22 ; i710:version=8.0.31                    ; i720 ; i710
-            the better rule comes first                 ; ''           ; i720:rule=prefer                         ; i720 ; i830
-            one that cannot have replicas comes last    ; ''           ; i710:no-log-updates                      ; i720 ; i710
+            a STATEMENT-format replica ranks first      ; format=MIXED ; i710:format=STATEMENT                    ; i710 ; i830
+            a ROW-format replica ranks last             ; format=MIXED ; i830:format=ROW                          ; i710 ; i830
+            an older version ranks first                ; version=8.0.31 ; i810:version=5.7.22                    ; i810 ; i830
+            a newer version ranks last                  ; version=5.7.22 ; i710:version=8.0.31                    ; i720 ; i710
+            a preferred replica ranks first             ; ''           ; i720:rule=prefer                         ; i720 ; i830
+            no log_replica_updates ranks last           ; ''           ; i710:no-log-updates                      ; i720 ; i710
             """)
     void ranksReplicasAtTheSamePosition(String why, String common, String overrides, String first, String last) {
         StringBuilder drawing = new StringBuilder("* no-gtid exec=bin.000001:500 " + common + "\ndb1 primary\n");
@@ -96,12 +96,12 @@ class CandidatesTest {
     @ParameterizedTest(name = "{0}")
     @CsvSource(delimiter = ';', textBlock = """
             the most advanced                       ; format=STATEMENT ; ''                                       ; i830
-            not one with a larger format            ; format=STATEMENT ; i830:format=ROW                          ; i820
-            not one that is newer than most         ; version=5.7.22   ; i830:version=8.0.31                      ; i820
-            of a tie the older version              ; version=5.7.22   ; i830:version=8.0.31|i820:version=8.0.31|i810:version=8.0.31 ; i730
-            not one that must not                   ; ''               ; i830:rule=must_not|i820:rule=must_not    ; i810
-            nobody that can have replicas           ; no-log-updates   ; ''                                       ; nobody
-            all log by row but one                  ; format=ROW       ; i730:format=STATEMENT                    ; i830
+            skips ROW format among STATEMENT        ; format=STATEMENT ; i830:format=ROW                          ; i820
+            skips a version newer than the majority ; version=5.7.22   ; i830:version=8.0.31                      ; i820
+            picks the older version on a tie        ; version=5.7.22   ; i830:version=8.0.31|i820:version=8.0.31|i810:version=8.0.31 ; i730
+            skips replicas with rule must_not       ; ''               ; i830:rule=must_not|i820:rule=must_not    ; i810
+            picks none without log_replica_updates  ; no-log-updates   ; ''                                       ; nobody
+            allows ROW format if most use it        ; format=ROW       ; i730:format=STATEMENT                    ; i830
             """)
     void choosesTheMostAdvancedEligibleReplica(String why, String common, String overrides, String expected) {
         assertThat(best(common, overrides)).as(why).isEqualTo(expected);

@@ -50,7 +50,7 @@ class MatchTest {
         return plan(operation, drawing)
                 .fold(
                         ready -> {
-                            throw new AssertionError("planned:\n" + ready.plan());
+                            throw new AssertionError("expected a refusal, but got this plan:\n" + ready.plan());
                         },
                         refusal -> refusal.code().apiName() + ": " + refusal.reason());
     }
@@ -91,7 +91,7 @@ class MatchTest {
         assertThat(refusal(new Match(key("db4"), key("db3")), COUSINS.replace("no-gtid", "")))
                 .startsWith("wrong-state: db4:3306 replicates by GTID");
         assertThat(PlanFixtures.refusal(new Match(key("db4"), key("db3")), COUSINS.replace("no-gtid", "")))
-                .as("nobody needs markers for it")
+                .as("a GTID replica is refused even without a Pseudo-GTID pattern")
                 .startsWith("wrong-state: db4:3306 replicates by GTID");
     }
 

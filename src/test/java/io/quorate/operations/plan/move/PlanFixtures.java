@@ -39,12 +39,12 @@ final class PlanFixtures {
         });
     }
 
-    /** Code and reason of a refusal. */
+    /** Returns the refusal's code and reason, and fails if the operation is not refused. */
     static String refusal(Operation operation, String drawing) {
         return plan(operation, drawing)
                 .fold(
                         ready -> {
-                            throw new AssertionError("planned:\n" + ready.plan());
+                            throw new AssertionError("expected a refusal, but got this plan:\n" + ready.plan());
                         },
                         refusal -> refusal.code().apiName() + ": " + refusal.reason());
     }

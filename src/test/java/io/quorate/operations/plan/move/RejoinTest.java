@@ -54,7 +54,7 @@ class RejoinTest {
         PlanningResult plan = PlanFixtures.plan(rejoin, RETURNED.replace("1-900", "1-907"));
         PlanningResult.Refusal refusal = plan.fold(
                 ready -> {
-                    throw new AssertionError("planned:\n" + ready.plan());
+                    throw new AssertionError("expected a refusal, but got this plan:\n" + ready.plan());
                 },
                 r -> r);
         assertThat(refusal.code().apiName()).isEqualTo("own-transactions");

@@ -152,7 +152,7 @@ class LogComparisonTest {
             BinlogCoordinates wanted =
                     more == 0 ? end : targetEvents.get(1 + executed * 5).coordinates();
             assertThat(many.coordinates())
-                    .as("seed %d, round %d, %d executed and %d more", seed, i, executed, more)
+                    .as("seed %d, round %d, %d rows executed and %d more on the target", seed, i, executed, more)
                     .contains(wanted);
         }
     }

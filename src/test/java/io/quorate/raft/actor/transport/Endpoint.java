@@ -38,7 +38,7 @@ final class Endpoint implements AutoCloseable {
     private final ActorSystem<Void> system;
     private final Set<Long> received = ConcurrentHashMap.newKeySet();
 
-    /** @param repairs false for a node of a release without {@link LinkRepair} */
+    /** @param hasLinkRepair false for a node of a release without {@link LinkRepair} */
     Endpoint(boolean repairs, UnaryOperator<RaftNodeSettings> change) throws IOException {
         int port = FreePort.take();
         relay = new Relay(port);

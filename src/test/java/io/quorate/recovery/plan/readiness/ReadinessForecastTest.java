@@ -353,7 +353,7 @@ class ReadinessForecastTest {
 
         String healthy = "db1 primary writable gtid=1-905\n+ db2 gtid=1-900\n+ db3 gtid=1-903";
         assertThat(Readiness.of(ReadinessFixtures.of(healthy, strict)).state())
-                .as("they were looked at one after another")
+                .as("a running primary that is ahead of its replicas is not a loss: the probes ran at different times")
                 .isEqualTo(State.READY);
     }
 

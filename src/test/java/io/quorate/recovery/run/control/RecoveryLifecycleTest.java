@@ -248,7 +248,7 @@ class RecoveryLifecycleTest {
                 .hasEntrySatisfying(
                         HookPoint.FENCING,
                         c -> assertThat(c.successor().map(s -> s.instance())).contains(key("db2")));
-        assertThat(blocksFor(incident.record())).as("it is tried again").isEqualTo(RecoveryRecord.BRIEF_BLOCK);
+        assertThat(blocksFor(incident.record())).as("the block is brief, so that the failover is retried").isEqualTo(RecoveryRecord.BRIEF_BLOCK);
     }
 
     private static Duration blocksFor(RecoveryRecord recovery) {
@@ -396,7 +396,7 @@ class RecoveryLifecycleTest {
         assertThat(incident.servers.writableAndUp()).isEqualTo(1);
     }
 
-    /** It has the last rows, so that the next one fetches them first. */
+    /** db2 has the last rows, so db4 copies them from db2 before its promotion. */
     @Test
     void aReplicaWhoseReceiverCannotBeStoppedHoldsNobodyUpAndFollowsLater() {
         FakeServer connecting = incident.servers.server("db2");
@@ -513,7 +513,7 @@ class RecoveryLifecycleTest {
         assertThat(incident.recover()).isInstanceOf(RecoveryOutcome.Interrupted.class);
         assertThat(incident.servers.server("db2").isWritable()).isFalse();
         assertThat(incident.log.state().recoveries().running())
-                .as("left to the new leader")
+                .as("the recovery stays open for the new epoch's leader")
                 .containsExactly(incident.record());
     }
 

@@ -28,7 +28,7 @@ import java.util.concurrent.Executors;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
-/** A forced failover meets a running recovery of an intermediate source. */
+/** A forced failover starts while the recovery of an intermediate source is running. */
 class LesserRecoveryTest {
 
     private static final Duration AT_MOST = Duration.ofSeconds(60);

@@ -15,7 +15,7 @@ import java.util.concurrent.Executors;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.Test;
 
-/** Nothing that a primary acknowledged is lost by replacing it by force while it lives. */
+/** A forced failover of a running primary keeps every acknowledged commit, or reports the loss. */
 class LivingPrimaryTest {
 
     private static final GtidSet LAST = GtidSet.parse("00000000-0000-0000-0000-000000000001:906-908");
@@ -66,7 +66,7 @@ class LivingPrimaryTest {
         assertThat(mixed.servers.server("db2").executed().contains(LAST)).isTrue();
     }
 
-    /** A new connection to a busy server is slow; the one that set it read-only is still open. */
+    /** A new connection to a busy server is slow; the connection that set it read-only is still open. */
     @Test
     void aPrimaryThatWasSetReadOnlyNeedNotAnswerAPing() {
         primary.failOn("ping", ProbeFailure.Kind.TIMEOUT);

@@ -6,7 +6,7 @@ import java.time.Instant;
 import java.util.concurrent.CompletionStage;
 import java.util.random.RandomGenerator;
 
-/** Shortens the seconds that an interrupted takeover sleeps for its lease to return. Time limits keep their length. */
+/** Shortens each sleep, such as an interrupted takeover's wait for its lease. Timeouts are unchanged. */
 record ShortSleepTasks(Tasks real) implements Tasks {
 
     private static final Duration MAX_SLEEP = Duration.ofMillis(300);

@@ -47,7 +47,7 @@ final class TakeoverFixture {
     final Topology topology;
     final List<HookPoint> points = Collections.synchronizedList(new ArrayList<>());
     final Map<HookPoint, HookContext> told = Collections.synchronizedMap(new EnumMap<>(HookPoint.class));
-    /** What happens while hooks of a point run. */
+    /** An action to run at each hook point, just before the hooks. */
     final Map<HookPoint, Runnable> meanwhile = new EnumMap<>(HookPoint.class);
 
     HookSettings hooks = HookSettings.none();
@@ -133,7 +133,7 @@ final class TakeoverFixture {
         if (report instanceof RecoveryOutcome.Completed ended) {
             return ended.result();
         }
-        throw new AssertionError("not ended: " + report);
+        throw new AssertionError("not completed: " + report);
     }
 
     RecoveryRecord record() {

@@ -273,7 +273,7 @@ class TakeoverTest {
         assertThat(handover.servers.writableAndUp()).isEqualTo(1);
     }
 
-    /** While a hook ran for long: by another takeover, or by hand. */
+    /** Another takeover or an operator can set the primary read-only while a slow hook runs. */
     @Test
     void aPrimaryThatBecameReadOnlyMeanwhileEndsTheTakeover() {
         handover.meanwhile.put(HookPoint.PRE_FAILOVER, () -> {
@@ -476,7 +476,7 @@ class TakeoverTest {
                 .isInstanceOf(RecoveryOutcome.Completed.class);
     }
 
-    /** By then the target is the primary of a cluster of its own. */
+    /** After the reset, the target is the primary of a separate cluster. */
     @ParameterizedTest
     @ValueSource(strings = {DRAWING, "db1 primary gtid=1-905\n+ db2 gtid=1-900\n"})
     void theNextLeaderFindsATargetWhoseReplicationWasReset(String drawing) {
@@ -575,7 +575,7 @@ class TakeoverTest {
         assertThat(handover.record().kind()).isEqualTo(RecoveryKind.PRIMARY);
     }
 
-    /** Its members would go on, and the next one elected takes writes beside the replica. */
+    /** The group would elect a new primary, which would accept writes at the same time as the promoted replica. */
     @Test
     void aPrimaryIsNotReplacedByForceWhileItsGroupLives() {
         TakeoverFixture group = new TakeoverFixture(BLOCKING, "db1 group=g\n+ db2 group=g\n+ db3\n");
